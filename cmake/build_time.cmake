@@ -25,7 +25,7 @@ set(SKERRY_HEADERS_platform ${SKERRY_HEADERS_network}
 # takes a quarter less time.
 set(SKERRY_RARELY_RUN cmd/skerry skerry/config skerry/nacos skerry/schedule skerry/testing "skerry/[a-z]+/testing"
   "platform/(backup|check|dashboard|deploy|dev|hosting|identity|image|mcp|migration|operations|project|release)"
-  "platform/(scaling|settings|supervisor|collector/alerts|collector/profiles)" tests/conformance)
+  "platform/(database|scaling|settings|supervisor|collector/alerts|collector/profiles)" tests/conformance)
 list(JOIN SKERRY_RARELY_RUN "|" SKERRY_RARELY_RUN)
 
 # The set for the current folder.

@@ -12,10 +12,10 @@ skerry_library(cmd
   SRCS collector/collector_command.cc dashboard/dashboard_command.cc deploy/deploy_command.cc dev/dev_command.cc
        etcd/etcd_command.cc kafka/kafka_command.cc mcp/mcp_command.cc rules/rules_command.cc
        sidecar/sidecar_command.cc triggers/triggers_command.cc check/check_command.cc schema/schema_command.cc
-       backup/backup_commands.cc migrate/migrate_command.cc
+       backup/backup_commands.cc migrate/migrate_command.cc db/db_command.cc
        await/await_command.cc image/image_command.cc simulate/simulate_command.cc
   DEPS skerry::cmd_ctl skerry::platform_collector skerry::platform_dashboard skerry::platform_deploy
-       skerry::platform_image skerry::platform_migration skerry::platform_simulation_launcher
+       skerry::platform_image skerry::platform_migration skerry::platform_simulation_launcher skerry::platform_database
        skerry::platform_dev skerry::platform_etcd skerry::platform_gateway skerry::platform_hosting
        skerry::platform_kafka skerry::platform_mcp skerry::platform_operations skerry::platform_project
        skerry::platform_settings skerry::platform_sidecar skerry::platform_check skerry::platform_backup CLI11::CLI11)

@@ -20,6 +20,7 @@
 #include "cmd/skerry/ctl/profile_command.h"
 #include "cmd/skerry/ctl/release_commands.h"
 #include "cmd/skerry/dashboard/dashboard_command.h"
+#include "cmd/skerry/db/db_command.h"
 #include "cmd/skerry/deploy/deploy_command.h"
 #include "cmd/skerry/dev/dev_command.h"
 #include "cmd/skerry/etcd/etcd_command.h"
@@ -361,6 +362,11 @@ int run_dev_command(const CLI::App& command, skerry::platform::DevOptions option
   return run_dev(std::move(options));
 }
 
+void list_service_commands(CLI::App& app) {
+  app.add_subcommand("sidecar", "Run a program in any language as a service");
+  app.add_subcommand("triggers", "Deliver events to the HTTP endpoints of a project file's triggers");
+}
+
 std::optional<int> run_service_command(int argc, char** argv) {
   const std::string_view command = argc > 1 ? argv[1] : "";
   if (command == "sidecar") return run_sidecar({argv + 2, argv + argc});
@@ -430,8 +436,7 @@ int main(int argc, char** argv) {
   GatewayCommandLine gateway(*gateway_command);
   DashboardCommand dashboard;
   CLI::App* dashboard_command = add_dashboard_command(app, dashboard);
-  app.add_subcommand("sidecar", "Run a program in any language as a service");
-  app.add_subcommand("triggers", "Deliver events to the HTTP endpoints of a project file's triggers");
+  list_service_commands(app);
 
   CtlArguments ctl;
   ctl.add_to(app);
@@ -441,6 +446,7 @@ int main(int argc, char** argv) {
   ReleaseCommands releases(app);
   ProfileCommand profile(app);
   BackupCommands backups(app);
+  DbCommand db(app);
   MigrateCommand migrate;
   CLI::App* migrate_command = add_migrate_command(app, migrate);
   RulesOptions rules;
@@ -465,6 +471,6 @@ int main(int argc, char** argv) {
   if (rules_command->parsed()) return run_rules_command(*rules_command, rules);
   if (migrate_command->parsed()) return run_migrate(migrate);
   if (mcp_command->parsed()) return serve_mcp(mcp);
-  const auto code = run_parsed(simulate, cluster, console, control, releases, profile, alerting, backups);
+  const auto code = run_parsed(simulate, cluster, console, control, releases, profile, alerting, backups, db);
   return code ? *code : run_ctl(ctl);
 }

@@ -16,6 +16,8 @@ namespace skerry::platform::backup {
 inline constexpr const char* kIdentityFile = "identity.json";
 /// The project that `skerry run` falls back on. It belongs to the files of this machine, so no backup has it.
 inline constexpr const char* kLastGoodFile = "last-good.json";
+/// The copies that `skerry db reset` keeps, which no backup has either.
+inline constexpr const char* kResetsFolder = "resets";
 
 struct DataIdentity {
   /// Random. Data of release 0.2 and earlier has none until its next start.
@@ -25,10 +27,12 @@ struct DataIdentity {
   std::vector<std::string> dropped_releases = {};
   /// Each id and path, joined, under which this directory has run. Backups from these are its own.
   std::set<std::string> origins = {};
+  /// "dev" and "run", if they have used the directory. Earlier releases record neither.
+  std::set<std::string> commands = {};
 
   bool operator==(const DataIdentity&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(DataIdentity, (), (id, stores, dropped_releases, origins))
+BOOST_DESCRIBE_STRUCT(DataIdentity, (), (id, stores, dropped_releases, origins, commands))
 
 /// NOT_FOUND if no system has run in the directory.
 Result<DataIdentity> read_identity(const Path& data);

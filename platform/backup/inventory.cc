@@ -23,7 +23,7 @@ constexpr std::size_t kMaxSearchedFiles = 10'000;
 // service would call the instances of the original system.
 bool is_left_out(const Path& name) {
   const std::string& text = name.native();
-  return text == "traces" || text == "lock" || is_note(text) || text == kElsewhereFolder ||
+  return text == "traces" || text == kResetsFolder || text == "lock" || is_note(text) || text == kElsewhereFolder ||
          text.starts_with("restore.") || text == "kafka/lock" || text.starts_with("endpoints.") ||
          text.starts_with("incoming.") || (name.parent_path() == "mtls" && text != "mtls/authority") ||
          name.filename() == "lost+found" || name.filename() == "registry-cache.json" || text == "gateway.keys" ||

@@ -114,6 +114,17 @@ Result<> SqliteSnapshot::copy_to(const Path& copy) {
   return fail(sqlite_failure(target->get()).annotate("cannot copy " + file_.string()));
 }
 
+Result<> empty_database(const Path& file) {
+  Result<SqliteHandle> handle = connect_to(file, SQLITE_OPEN_READWRITE);
+  if (!handle) return fail(std::move(handle));
+  sqlite3_busy_timeout(handle->get(), kReadTimeoutMilliseconds);
+  // Only after a read does the file keep its journal mode.
+  (void)ask(*handle, "select count(*) from sqlite_schema");
+  sqlite3_db_config(handle->get(), SQLITE_DBCONFIG_RESET_DATABASE, 1, nullptr);
+  if (auto emptied = ask(*handle, "vacuum"); !emptied) return fail(std::move(emptied));
+  return {};
+}
+
 std::optional<std::string> read_application_id(const Path& file) {
   const Result<SqliteHandle> handle = connect_to(file, SQLITE_OPEN_READONLY);
   if (!handle) return std::nullopt;

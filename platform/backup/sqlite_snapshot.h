@@ -51,6 +51,9 @@ class SqliteSnapshot {
 /// its schema needs an extension or a function of its service.
 Result<> check_database(const Path& file);
 
+/// Removes all tables in one transaction, also from a damaged database. The file stays.
+Result<> empty_database(const Path& file);
+
 /// `pragma application_id`: empty for 0, and nullopt if it cannot be read now.
 std::optional<std::string> read_application_id(const Path& file);
 /// Sets a random one where it is 0, and returns that, or else the empty text. Unlike a table, it changes no schema.

@@ -217,6 +217,7 @@ void DataGuard::accept(Checked checked, bool spends_notes) {
   }
   identity_.origins = backup::origins_of(data, identity_);
   if (identity_.id.empty()) identity_.id = random_id();
+  identity_.commands.insert(checked.settings->options.is_production ? "run" : "dev");
   identity_.stores = std::move(checked.stores);
   identity_.dropped_releases = std::move(checked.programs.dropped);
   settings_ = std::move(checked.settings);

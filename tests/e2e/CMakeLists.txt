@@ -68,14 +68,19 @@ add_executable(e2e-shard shard/main.cc)
 target_link_libraries(e2e-shard PRIVATE skerry::service grpc_echo_proto)
 skerry_use_pch(e2e-shard)
 
+# A service whose migrations a test edits, for db_test.py.
+add_executable(e2e-notes notes/main.cc)
+target_link_libraries(e2e-notes PRIVATE skerry::service_events skerry::sql_mysql)
+skerry_use_pch(e2e-notes)
+
 # What `./dev test NAME` builds for a test that is given the whole directory of programs.
 add_custom_target(e2e_programs)
 add_dependencies(e2e_programs programs e2e-clinic e2e-courier e2e-jobs e2e-lazy e2e-moody e2e-patterns e2e-relay
-  e2e-reviews e2e-hungry e2e-engine e2e-guest e2e-shard)
+  e2e-reviews e2e-hungry e2e-engine e2e-guest e2e-shard e2e-notes)
 
 # Real processes on free ports, seen from the outside.
 set(tests
-  backup_test.py restic_test.py identity_test.py migrate_test.py ssh_test.py
+  backup_test.py restic_test.py identity_test.py migrate_test.py ssh_test.py db_test.py
   accepted_test.py access_test.py alerts_test.py analysis_test.py browser_test.py calls_test.py certificates_test.py
   collector_memory_test.py configuration_test.py crash_test.py ctl_test.py dashboard_test.py dashboards_test.py
   database_test.py dev_test.py disk_space_test.py errors_test.py events_crash_test.py events_faults_test.py
@@ -99,7 +104,7 @@ endforeach()
 set_tests_properties(e2e.events_crash_test e2e.events_faults_test PROPERTIES LABELS long TIMEOUT 1200)
 set_tests_properties(e2e.postgres_test PROPERTIES
   ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN};SKERRY_CRASH_ORDERS=40;SKERRY_CRASH_ROUNDS=1")
-set_tests_properties(e2e.identity_test e2e.jobs_test e2e.migrate_test PROPERTIES
+set_tests_properties(e2e.identity_test e2e.jobs_test e2e.migrate_test e2e.db_test PROPERTIES
   ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN}")
 
 add_subdirectory(ledger)

@@ -68,6 +68,7 @@ PLATFORM: dict[str, set[str]] = {
     "simulator": {"child", "etcd", "gateway", "kafka", "hosting", "project"},
     "dev": SERVERS | {"child", "terminal", "hosting", "project", "identity", "operations", "supervisor", "backup",
                       "check", "release", "hosts"},
+    "database": {"child", "project", "supervisor", "backup", "dev"},
 }
 # The parts of the program that are a Service.
 SERVICES = ("platform/sidecar/", "cmd/skerry/sidecar/", "cmd/skerry/triggers/", "cmd/skerry/service_command.h")
