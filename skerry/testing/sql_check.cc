@@ -102,7 +102,11 @@ void check_site(TestService& service, const SqlSite& site, SqlReport& report) {
 }  // namespace
 
 bool internal::note_sql_sites(std::initializer_list<const SqlSite*> sites) {
-  noted_sql().sites.insert(noted_sql().sites.end(), sites);
+  // Several sources may list the same header.
+  const auto is_known = [](const SqlSite* site) {
+    return std::ranges::count(noted_sql().sites, site->file, &SqlSite::file) > 0;
+  };
+  if (std::ranges::none_of(sites, is_known)) noted_sql().sites.insert(noted_sql().sites.end(), sites);
   return noted_sql().is_scanned = true;
 }
 

@@ -75,11 +75,11 @@ struct Preparation {
 /// Fails only if the database cannot be asked.
 Task<Preparation> try_to_prepare(Database* database, Call call) {
   std::optional<Preparation> tried;
-  const auto prepare = [&](Transaction& tx) -> Task<> {
+  Task<> asking = database->transaction([&](Transaction& tx) -> Task<> {
     tried = Preparation{co_await TransactionTurn::prepare_in(tx, call.sql, call.arguments).result()};
     if (!tried->shape) co_await tried->shape.error();
-  };
-  const Result<> asked = co_await database->transaction(prepare).result();
+  });
+  const Result<> asked = co_await asking.result();
   if (!asked && (!tried || asked.error().code() == Code::kUnavailable)) co_await asked.error();
   co_return *std::move(tried);
 }

@@ -1,25 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The program that cmake/skerry_service.cmake builds in a project. Its arguments are the file to write, the file to
-// read, and 1 if that is compiled or 0 if its calls can only be listed.
+// The program that cmake/skerry_service.cmake builds in a project. Its arguments are the file to write, the source to
+// read, and 1 if that is compiled or 0 if its calls can only be listed. FILE.d gets the headers that it has read.
 #include <cstddef>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
+#include <optional>
 #include <span>
 #include <sstream>
+#include <string>
+#include <string_view>
 
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/testing/sql_scan/rewrite.h"
 
+namespace {
+
+std::optional<std::string> content_of(const std::filesystem::path& file) {
+  const std::ifstream input(file, std::ios::binary);
+  std::ostringstream content;
+  content << input.rdbuf();
+  return input ? std::optional(content.str()) : std::nullopt;
+}
+
+std::string for_make(std::string_view path) {
+  std::string escaped;
+  for (const char c : path) escaped.append(c == ' ' || c == '#' ? "\\" : c == '$' ? "$" : "") += c;
+  return escaped;
+}
+
+}  // namespace
+
 int main(int argc, char** argv) {
+  namespace sql_scan = skerry::testing::sql_scan;
   const std::span<char*> arguments(argv, static_cast<std::size_t>(argc));
   if (arguments.size() != 4) return 2;
-  const std::ifstream input(arguments[2], std::ios::binary);
-  std::ostringstream source;
-  source << input.rdbuf();
-  std::ofstream output(arguments[1], std::ios::binary);
-  output << skerry::testing::sql_scan::with_noted_sql(arguments[2], source.str(), arguments[3][0] == '1') << std::flush;
-  if (input && output) return 0;
-  skerry::print_to(stderr, "cannot {} {}\n", input ? "write" : "read", arguments[input ? 1 : 2]);
+  const std::string copy = arguments[1];
+  const std::filesystem::path path = arguments[2];
+  const std::optional<std::string> source = content_of(path);
+  std::ofstream output(copy, std::ios::binary);
+  std::ofstream dependencies(copy + ".d");
+  dependencies << for_make(copy) << ':';
+  for (const std::string& name : sql_scan::quoted_includes(source.value_or(""))) {
+    const std::string header = (path.parent_path() / name).lexically_normal();
+    const std::optional<std::string> content = content_of(header);
+    if (!content) continue;
+    output << sql_scan::with_noted_sql(header, *content, false);
+    dependencies << ' ' << for_make(header);
+  }
+  output << sql_scan::with_noted_sql(path.native(), source.value_or(""), arguments[3][0] == '1') << std::flush;
+  dependencies << '\n' << std::flush;
+  if (source && output && dependencies) return 0;
+  skerry::print_to(stderr, "cannot {} {}\n", source ? "write" : "read", source ? copy : path.native());
   return 1;
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <functional>
 #include <initializer_list>
 #include <map>
 #include <optional>
@@ -154,6 +155,8 @@ std::string with_noted_sql(std::string_view path, std::string_view source, bool 
   source = without_bom(source);
   const std::vector<SourceToken> tokens = source_tokens(source);
   const std::string file = as_literal(path);
+  // A copy also lists the calls of its headers.
+  const std::string space = fmt::format("skerry_sql_{:x}", std::hash<std::string_view>()(path));
   std::string sites;
   std::string list;
   std::map<const char*, std::string> insertions;
@@ -162,18 +165,18 @@ std::string with_noted_sql(std::string_view path, std::string_view source, bool 
     if (!call) continue;
     if (!is_compiled && call->obstacle.empty()) call->obstacle = "the call is not in one of the SOURCES";
     const auto line = std::count(source.data(), call->name->text.data(), '\n') + 1;
-    sites += fmt::format("constexpr ::skerry::testing::internal::SqlSite skerry_sql_{}{{{}, {}, {}, \"{}\"}};\n", at,
-                         file, line, call->literal, call->obstacle);
-    list += fmt::format("&skerry_sql_{},", at);
+    sites += fmt::format("constexpr ::skerry::testing::internal::SqlSite site_{}{{{}, {}, {}, \"{}\"}};\n", at, file,
+                         line, call->literal, call->obstacle);
+    list += fmt::format("&site_{},", at);
     if (!call->obstacle.empty()) continue;
     insertions[call->passed.front().text.data()] +=
-        fmt::format("::skerry::testing::internal::noted_query<&skerry_sql_{}, {}>(", at, call->row_type);
+        fmt::format("::skerry::testing::internal::noted_query<&::{}::site_{}, {}>(", space, at, call->row_type);
     insertions[call->passed.back().text.data() + call->passed.back().text.size()] += ')';
   }
   std::string copy = fmt::format(
-      "#include \"skerry/testing/internal/noted_sql.h\"\nnamespace {{\n{}"
-      "[[maybe_unused]] const bool skerry_sql_is_noted = ::skerry::testing::internal::note_sql_sites({{{}}});\n}}\n",
-      sites, list);
+      "#include \"skerry/testing/internal/noted_sql.h\"\nnamespace {} {{\n{}"
+      "[[maybe_unused]] const bool is_noted = ::skerry::testing::internal::note_sql_sites({{{}}});\n}}\n",
+      space, sites, list);
   if (insertions.empty()) return copy;
   copy += fmt::format("#line 1 {}\n", file);
   const char* done = source.data();
@@ -182,6 +185,16 @@ std::string with_noted_sql(std::string_view path, std::string_view source, bool 
     done = place;
   }
   return copy.append(done, source.data() + source.size());
+}
+
+std::set<std::string> quoted_includes(std::string_view source) {
+  const std::vector<SourceToken> tokens = source_tokens(source);
+  std::set<std::string> names;
+  for (std::size_t i = 2; i < tokens.size(); ++i) {
+    if (tokens[i - 2].text == "#" && tokens[i - 1].text == "include" && tokens[i].text.starts_with('"'))
+      names.emplace(trim(tokens[i].text, "\""));
+  }
+  return names;
 }
 
 }  // namespace skerry::testing::sql_scan

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -54,6 +55,10 @@ TEST(SqlScan, leaves_other_calls_comments_and_strings_alone) {
 TEST(SqlScan, names_the_line_and_the_reason_of_what_it_skips) {
   EXPECT_TRUE(with_noted_sql("a\"b.h", "\xEF\xBB\xBF\r\n\r\ndb.execute(\"delete a\");", false)
                   .contains(R"({"a\"b.h", 3, "delete a", "the call is not in one of the SOURCES"})"));
+}
+
+TEST(SqlScan, finds_the_headers_that_may_lie_beside_a_source) {
+  EXPECT_EQ(quoted_includes("#include <a>\n# include \"b.h\"\n// #include \"c.h\""), std::set<std::string>{"b.h"});
 }
 
 TEST(SqlScan, takes_a_source_that_ends_anywhere) {

@@ -45,7 +45,7 @@ Task<> right(sql::Database* db, Owner owner, Pet pet) {
                              where o.id in (?) and p.fee * 2 > ? limit ?)",
                           std::vector{1, 2}, 1.5, 10);
   co_await db->one<int>("select count(*) from owners where name like ? || '%'", std::optional<std::string>());
-  co_await db->stream<Owner>("select * from owners", [](const Owner&) -> Task<> { co_return; });
+  co_await db->stream<Owner>("select * from owners", [](Owner) -> Task<> { co_return; });
   co_await forget(db, 1);
 }
 
