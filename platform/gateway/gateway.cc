@@ -25,6 +25,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/internal/screened_handler.h"
+#include "skerry/net/internal/ipv6_only.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -183,7 +184,13 @@ Task<net::Address> Gateway::listen(net::Address address) {
 Task<net::Address> Gateway::open(net::Address address) {
   const std::shared_ptr<const Chain> current = chain();
   std::vector<MechanismState> states;
-  for (const auto& [name, listener] : current->options().settings.get<ListenerKeys>().listeners) {
+  const auto& listeners = current->options().settings.get<ListenerKeys>().listeners;
+  if (address.family() == AF_INET && address.port() != 0) net::leave_ipv4_free(address.port());
+  for (const auto& [name, listener] : listeners) {
+    const auto ip = net::Address::from_ip(listener.address.host, listener.address.port);
+    if (ip && ip->family() == AF_INET && ip->port() != 0) net::leave_ipv4_free(ip->port());
+  }
+  for (const auto& [name, listener] : listeners) {
     if (!listener.tcp) servers_.push_back(make_server(name, listener.tls));
     Result<net::Address> bound = co_await net::resolve_first(listener.address).result();
     if (bound) {

@@ -2,6 +2,7 @@
 #include "skerry/net/listener.h"
 
 #include <linux/filter.h>
+#include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
@@ -10,11 +11,13 @@
 #include <cerrno>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "skerry/async/internal/worker.h"
 #include "skerry/async/sleep.h"
+#include "skerry/net/internal/ipv6_only.h"
 #include "skerry/net/internal/offered_listeners.h"
 #include "skerry/net/internal/port_in_use.h"
 #include "skerry/net/network.h"
@@ -26,12 +29,28 @@ namespace {
 
 enum class Sharing { kExclusive, kReusePort };
 
+struct Ipv6OnlyPorts {
+  static Ipv6OnlyPorts& of_process() {
+    static Ipv6OnlyPorts all;
+    return all;
+  }
+  std::mutex mutex;
+  std::set<std::uint16_t> ports;
+};
+
+bool is_ipv6_only(const Address& address) {
+  if (address.family() != AF_INET6) return false;
+  const std::lock_guard lock(Ipv6OnlyPorts::of_process().mutex);
+  return Ipv6OnlyPorts::of_process().ports.contains(address.port());
+}
+
 Result<UniqueFd> bound_socket(const Address& address, Sharing sharing) {
   UniqueFd fd(::socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!fd) return fail(system_error(errno, "socket"));
   const int on = 1;
   ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   if (sharing == Sharing::kReusePort) ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEPORT, &on, sizeof on);
+  if (is_ipv6_only(address)) ::setsockopt(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof on);
   if (::bind(fd.get(), address.data(), address.size()) == 0) return fd;
   if (errno == EADDRINUSE) {
     Error taken = Error::failed_precondition(
@@ -158,6 +177,11 @@ void SocketListener::stop_queueing() {
 void set_listeners_shared(bool are_shared) { are_listeners_shared = are_shared; }
 
 void offer_listeners(std::vector<UniqueFd> sockets) { OfferedListeners::of_process().replace(std::move(sockets)); }
+
+void leave_ipv4_free(std::uint16_t port) {
+  const std::lock_guard lock(Ipv6OnlyPorts::of_process().mutex);
+  Ipv6OnlyPorts::of_process().ports.insert(port);
+}
 
 Result<ListenAddress> bind_listen_address(const Address& address) {
   if (Network* network = Network::current()) return network->bind_listen_address(address);

@@ -2,6 +2,7 @@
 //
 // The gateway in the place of nginx or Caddy, before applications that know nothing of Skerry.
 #include <boost/json/value.hpp>
+
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -13,6 +14,7 @@
 #include "skerry/config/yaml.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/conditional.h"
+#include "skerry/net/listener.h"
 
 namespace skerry::platform::gateway {
 namespace web_server_test {
@@ -61,7 +63,8 @@ class GatewayWeb : public ::testing::Test {
   Task<> expect_on_office(std::string target, std::string expected) {
     http::Request request = f->request("GET", target);
     for (const MechanismState& state : f->gateway->states()) {
-      if (state.kind == "listener") request.authority = state.details.at("url").substr(sizeof "http://" - 1);
+      if (state.kind == "listener" && state.name == "office")
+        request.authority = state.details.at("url").substr(sizeof "http://" - 1);
     }
     EXPECT_EQ(outcome(co_await Fixture::ask(&f->client, std::move(request))), expected) << target;
   }
@@ -102,6 +105,17 @@ TEST_F(GatewayWeb, each_listener_has_its_own_route_for_a_path) {
 defaults: {path_prefix: /, service: a}
 routes: [{listeners: [main, office]}, {listeners: [office]}])",
                          "its own methods or listeners"));
+}
+
+TEST_F(GatewayWeb, ipv4_and_ipv6_listeners_may_have_the_same_port) {
+  auto unused = net::bind_listen_address(*net::Address::from_ip("::", 0));
+  if (!unused) GTEST_SKIP() << "no IPv6";  // tidy: allow(skip) a kernel may be built without it
+  unused->holder.reset();
+  const std::string yaml = fmt::format(R"(
+listeners: {{all: {{address: '[::]:{0}'}}, office: {{address: '127.0.0.1:{0}'}}}}
+routes: [{{path: /, service: b, listeners: [office]}}])",
+                                       unused->address.port());
+  run(Edition::kNone, yaml, [this]() -> Task<> { co_await expect_on_office("/", "b /"); });
 }
 
 TEST_F(GatewayWeb, in_the_edition_other_listeners_go_on_to_a_route_that_cannot_have_the_same_content) {
