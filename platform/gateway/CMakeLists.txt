@@ -65,7 +65,8 @@ if(SKERRY_BUILD_TESTS)
   skerry_test(gateway_features_test DEPS skerry::auth skerry::grpc skerry::platform_gateway_testing
     SRCS explain/explain_test.cc forwarding/upgrades_test.cc own_stages/own_stages_test.cc tcp/tcp_test.cc
          transcoding/grpc_web_test.cc combinations/combinations_test.cc)
-  skerry_test(gateway_web_test SRCS edge/web_server_test.cc DEPS skerry::disk skerry::platform_gateway_testing)
+  skerry_test(gateway_web_test SRCS edge/web_server_test.cc load_balancing/secure_port_test.cc
+    DEPS skerry::disk skerry::platform_gateway_testing skerry::testing)
   skerry_test(gateway_attempts_test SRCS telemetry/attempt_metrics_test.cc DEPS skerry::platform_gateway_testing)
   skerry_test(gateway_dns_test SRCS load_balancing/dns_instances_test.cc DEPS skerry::platform_gateway skerry::sim)
   skerry_test(gateway_activation_test SRCS activation/activation_test.cc DEPS skerry::platform_gateway_testing)

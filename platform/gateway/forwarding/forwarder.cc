@@ -15,6 +15,7 @@
 #include "skerry/grpc/timeout.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_span.h"
+#include "skerry/http/internal/fixed_name_tls_client.h"
 #include "skerry/http/internal/unsent.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/tunnel.h"
@@ -168,6 +169,7 @@ Task<http::Response> Forwarder::forward() {
     const auto picked = std::ranges::find(list_->instances, attempt_->instance()) - list_->instances.begin();
     meter_ = &list_->meters[static_cast<std::size_t>(picked)];
     span.set_instance(attempt_->instance()->address.host, attempt_->instance()->address.port);
+    if (attempt_->instance()->is_secure.load(std::memory_order_relaxed)) request.scheme = "https";
     awaits_head_ = true;
     Result<http::ResponseHead> head = co_await send(&request).result();
     awaits_head_ = false;
@@ -226,6 +228,8 @@ Task<http::ResponseHead> Forwarder::open_tunnel(http::RequestHead* head) {
                               .endpoint = attempt_->instance()->address,
                               .body = bytes_,
                               .is_transparent = context_.passes_upgrade};
+  if (head->scheme != upstream_.options().scheme)
+    options.tls = std::make_shared<http::internal::FixedNameTlsClient>(options.tls, options.endpoint->host);
   Result<http::Response> opened = co_await http::open_tunnel(*head, std::move(options)).result();
   if (!opened && !opened.error().detail(http::kStatusDetail).empty()) {
     co_return Error::unavailable("the server's response is malformed").caused_by(std::move(opened).error());

@@ -35,7 +35,10 @@ class HealthChecker {
   Task<> check(InstancePtr instance) {
     net::HostPort address = instance->address;
     if (!address.is_unix()) address.port = settings_.port.value_or(address.port);
-    Task<> asking = settings_.grpc ? ask_grpc(address) : ask_http(address);
+    http::RequestHead head = settings_.grpc ? head_for("POST", "/") : head_for("GET", settings_.path);
+    if (instance->is_secure && address == instance->address) head.scheme = "https";
+    Task<> asking = settings_.grpc ? discovery::probe_grpc(client_, std::move(head), address, settings_.grpc_service)
+                                   : ask_http(std::move(head), address);
     const Result<> passed = co_await with_timeout(settings_.timeout, std::move(asking)).result();
     const bool healthy = !instance->health->is_tripped(steady_now());
     instance->contrary_checks = passed.has_value() == healthy ? 0 : instance->contrary_checks + 1;
@@ -62,18 +65,14 @@ class HealthChecker {
     return head;
   }
 
-  Task<> ask_http(net::HostPort address) {
-    http::Exchange exchange = co_await client_.open(head_for("GET", settings_.path), true, std::move(address));
+  Task<> ask_http(http::RequestHead head, net::HostPort address) {
+    http::Exchange exchange = co_await client_.open(std::move(head), true, std::move(address));
     const int status = (co_await exchange.head()).status;
     const bool passed = settings_.statuses.empty() ? status < 400 : std::ranges::count(settings_.statuses, status) > 0;
     if (!passed) co_await Error::unavailable("the check returned status {}", status);
     // Reading the body keeps the connection reusable.
     http::Body body = std::move(exchange).into_body();
     (void)co_await body.read_all(kMaxHealthResponseBytes).result();
-  }
-
-  Task<> ask_grpc(net::HostPort address) {
-    return discovery::probe_grpc(client_, head_for("POST", "/"), std::move(address), settings_.grpc_service);
   }
 
   const UpstreamOptions upstream_;

@@ -15,6 +15,7 @@
 #include "platform/gateway/stage/sockets.h"
 #include "skerry/async/scope.h"
 #include "skerry/base/internal/url_parts.h"
+#include "skerry/discovery/internal/secure_port.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/failing_endpoints.h"
 #include "skerry/http/uri.h"
@@ -157,6 +158,7 @@ void Upstream::update(const Live<http::Endpoints>& source) {
     if (!instance) instance = make_instance(address);
     list.instances.push_back(instance);
     const discovery::Endpoint* registered = policy_balancer_ != nullptr ? discovery::Endpoint::of(endpoint) : nullptr;
+    instance->is_secure = !options_.tls && discovery::has_secure_port(registered);
     list.meters.push_back(attempts_->meter_of(registered != nullptr ? registered->instance().id : instance->name));
   }
   instances_.set(std::move(list));

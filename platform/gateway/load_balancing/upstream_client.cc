@@ -41,12 +41,15 @@ class Http1TlsClient final : public net::TlsClient {
 }  // namespace
 
 http::ClientOptions upstream_client_options(const UpstreamOptions& upstream) {
-  http::ClientOptions options{.protocol = upstream.protocol, .tls = upstream.tls};
-  if (upstream.tls && upstream.protocol == http::Protocol::kHttp1)
-    options.tls = std::make_shared<Http1TlsClient>(upstream.tls);
+  // Without TLS of its own, an upstream still has it for the instances with a secure port.
+  http::ClientOptions options{.protocol = upstream.protocol,
+                              .tls = upstream.tls ? upstream.tls : net::TlsClient::with_system_authorities()};
+  if (upstream.protocol == http::Protocol::kHttp1) options.tls = std::make_shared<Http1TlsClient>(options.tls);
   // With preserve_host, a request's authority is the client's choice.
-  if (const Result<http::Authority> server = http::Authority::parse(upstream.authority); server && options.tls)
-    options.tls = std::make_shared<http::internal::FixedNameTlsClient>(std::move(options.tls), server->host);
+  if (const Result<http::Authority> server = http::Authority::parse(upstream.authority)) {
+    options.tls =
+        std::make_shared<http::internal::FixedNameTlsClient>(std::move(options.tls), upstream.tls ? server->host : "");
+  }
   options.max_waiting_requests = upstream.max_waiting_requests;
   options.http1.max_head_bytes = upstream.max_response_header_bytes;
   options.http2.max_header_list_bytes = http2_header_list_bytes(upstream.max_response_header_bytes);

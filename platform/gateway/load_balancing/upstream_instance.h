@@ -21,6 +21,8 @@ struct UpstreamInstance {
   net::HostPort address;
   /// The address as text.
   std::string name;
+  /// It is registered with a secure port, and the upstream has no TLS of its own.
+  std::atomic<bool> is_secure{false};
   /// Trips briefly after a failure to connect. Switching it off drains the instance.
   MechanismPtr connection;
   /// The passive and the active health check. Null if not configured.

@@ -7,6 +7,7 @@
 #include "skerry/async/context.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/discovery/internal/secure_port.h"
 #include "skerry/discovery/registries/service_limit.h"
 
 namespace skerry::discovery {
@@ -22,6 +23,10 @@ Task<> wait_for_an_address(Live<http::Endpoints> addresses) {
 }  // namespace
 
 ServiceResolver::ServiceResolver(std::shared_ptr<Directory> directory) : directory_(std::move(directory)) {}
+
+bool ServiceResolver::needs_tls(const http::Endpoint& endpoint) const {
+  return has_secure_port(Endpoint::of(endpoint));
+}
 
 void ServiceResolver::prepare(const std::string& service) {
   directory_->request(service);

@@ -25,6 +25,7 @@ class ServiceResolver final : public http::internal::OnDemandResolver {
   void prepare(const std::string& service);
   /// Fails with RESOURCE_EXHAUSTED while too many names wait for the registry.
   Task<Live<http::Endpoints>> resolve(std::string authority) override;
+  bool needs_tls(const http::Endpoint& endpoint) const override;
 
  private:
   using TimePoint = std::chrono::steady_clock::time_point;

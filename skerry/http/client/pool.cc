@@ -20,9 +20,13 @@ namespace {
 constexpr std::string_view kHttps = "https";
 
 /// The host name to verify the certificate against; empty without TLS.
-std::string tls_host_of(const std::string& scheme, const std::string& authority, const ClientOptions& options) {
+std::string tls_host_of(const std::string& scheme, const std::string& authority, const ClientOptions& options,
+                        const Endpoint* chosen = nullptr) {
   if (scheme != kHttps && !net::internal::ServiceTlsClient::encrypts(options.tls.get(), authority)) return {};
-  if (const auto* fixed = dynamic_cast<const FixedNameTlsClient*>(options.tls.get())) return fixed->name();
+  if (const auto* fixed = dynamic_cast<const FixedNameTlsClient*>(options.tls.get())) {
+    if (!fixed->name().empty()) return fixed->name();
+    if (chosen != nullptr) return chosen->address.host;
+  }
   const Result<Authority> parsed = Authority::parse(authority);
   return parsed ? parsed->host : authority;
 }
@@ -92,7 +96,13 @@ Task<> ClientPool::watch(std::shared_ptr<ClientPool> self, std::shared_ptr<Targe
 void ClientPool::set_endpoints(Target& target, std::shared_ptr<const Endpoints> endpoints) {
   if (closed_ || target.endpoints == endpoints) return;
   std::vector<std::shared_ptr<EndpointPool>> pools;
-  for (const Endpoint& endpoint : *endpoints) pools.push_back(pool_of(endpoint, target.route));
+  const auto* registry = dynamic_cast<const OnDemandResolver*>(config_->options.resolver.get());
+  for (const Endpoint& endpoint : *endpoints) {
+    ClientRoute route = target.route;
+    if (route.tls_host.empty() && registry != nullptr && registry->needs_tls(endpoint))
+      route.tls_host = endpoint.address.host;
+    pools.push_back(pool_of(endpoint, route));
+  }
   target.endpoints = std::move(endpoints);
   const std::vector<std::shared_ptr<EndpointPool>> former = std::exchange(target.pools, std::move(pools));
   drop_pools(former);
@@ -182,7 +192,7 @@ Task<std::shared_ptr<ClientExchange>> ClientPool::start_at(Endpoint endpoint, co
         .as_server_fault();
   }
   // An explicit endpoint bypasses the proxy.
-  const ClientRoute route{.tls_host = tls_host_of(head->scheme, head->authority, config_->options)};
+  const ClientRoute route{.tls_host = tls_host_of(head->scheme, head->authority, config_->options, &endpoint)};
   const auto found = pools_.lower_bound({endpoint.address, route, nullptr});
   const bool is_known =
       found != pools_.end() && found->second->endpoint().address == endpoint.address && found->second->route() == route;

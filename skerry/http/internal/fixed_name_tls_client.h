@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // FixedNameTlsClient verifies every server against one name, for a proxy that passes on its clients' Host. An
-// http::Client with it pools its connections under that name, so a request's authority affects neither.
+// http::Client with it pools its connections under that name, so a request's authority affects neither. An empty
+// name stands for the host of the endpoint that the caller has chosen.
 #pragma once
 
 #include <memory>
@@ -22,7 +23,7 @@ class FixedNameTlsClient final : public net::TlsClient {
 
   Task<std::unique_ptr<net::Stream>> connect(std::unique_ptr<net::Stream> stream, std::string host,
                                              std::vector<std::string> protocols) override {
-    host = name_;
+    if (!name_.empty()) host = name_;
     return tls_->connect(std::move(stream), std::move(host), std::move(protocols));
   }
   Result<> update(net::TlsClientOptions options) override { return tls_->update(std::move(options)); }

@@ -8,6 +8,10 @@
 
 namespace skerry::http::internal {
 
-class OnDemandResolver : public Resolver {};
+class OnDemandResolver : public Resolver {
+ public:
+  /// Whether a call that would be plain needs TLS at this endpoint, verified against the endpoint's own host.
+  virtual bool needs_tls(const Endpoint& endpoint) const = 0;
+};
 
 }  // namespace skerry::http::internal
