@@ -423,8 +423,9 @@ Result<T> parse_query(const Request& request) {
 template <class T>
 Result<T> parse_headers(const RequestHead& request) {
   static constexpr auto kFields = internal::parameter_fields<T>();
-  return internal::parse_parameters<T>(internal::header_parameters(request.headers, kFields))
-      .transform_error(internal::with_header_names);
+  Result<T> parsed = internal::parse_parameters<T>(internal::header_parameters(request.headers, kFields));
+  if (!parsed) return fail(internal::with_header_names(parsed.error()));
+  return parsed;
 }
 
 template <class T>

@@ -141,7 +141,7 @@ class Row {
   const std::vector<std::string>& columns() const { return *columns_; }
   const std::vector<Value>& values() const { return values_; }
 
-  /// Returns the named column as a T: an integer (except unsigned 64-bit), bool, double, std::string, Blob, Value, a
+  /// Returns the named column as a T: an integer, bool, double, std::string, Blob, Value, a
   /// type of skerry/sql/types.h or with a Codec, or a std::optional of these for a nullable column. Case matters only
   /// if it tells two columns apart. Errors: INTERNAL for an unknown column or a type mismatch, and in edition 2027 for
   /// a name that several columns have.

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <initializer_list>
 #include <limits>
 #include <string>
 
@@ -31,7 +32,9 @@ enum class Phase : std::uint8_t { kInReview };
 BOOST_DESCRIBE_ENUM(Phase, kInReview)
 
 TEST(FieldValue, takes_what_is_a_string_in_json) {
-  EXPECT_EQ(to_attribute({"id", Uuid()}).value, AttributeValue("00000000-0000-0000-0000-000000000000"));
+  const auto first_of = [](std::initializer_list<Field> fields) { return to_attribute(*fields.begin()).value; };
+  EXPECT_EQ(first_of({{"id", Uuid()}, {"other", Uuid::random()}}),
+            AttributeValue("00000000-0000-0000-0000-000000000000"));
   EXPECT_EQ(to_attribute_value(Decimal{"19.90"}), AttributeValue("19.90"));
   EXPECT_EQ(to_attribute_value(std::chrono::sys_seconds()), AttributeValue("1970-01-01T00:00:00Z"));
   EXPECT_EQ(to_attribute_value(Phase::kInReview), AttributeValue("in_review"));

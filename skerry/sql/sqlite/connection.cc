@@ -519,8 +519,8 @@ Result<Answer> Connection::step_without_rounding(sqlite3_stmt* statement, std::s
     // Whoever declares a column as real expects it to round, and an integer may equal the rounded value by chance.
     const auto names = own_query<std::string>(
         "select name from pragma_table_xinfo(?) where cid = ? "
-        "and substr(lower(type), 1, 3) in ('num', 'dec', 'jso', 'uui', 'byt')",
-        values(column.table, column.index));
+        "and (substr(lower(type), 1, 3) in ('num', 'dec', 'jso', 'uui', 'byt') or (? and type like '%int%'))",
+        values(column.table, column.index, column.exceeds_integers ? 1 : 0));
     if (names && names->empty()) continue;
     must_roll_back_ = true;
     if (!names) return fail(names.error());

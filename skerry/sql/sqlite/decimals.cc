@@ -82,7 +82,7 @@ void RoundingWatch::look_at_row(int operation, const char* table) {
     if (!stored || (operation == SQLITE_UPDATE && stored == number_in(sqlite3_preupdate_old, connection_, i))) continue;
     const auto is_stored = [&](double number) { return std::abs(number - *stored) <= std::abs(number) * kTolerance; };
     if (std::ranges::none_of(rounded_, is_stored)) continue;
-    Column column{table, i};
+    Column column{table, i, std::abs(*stored) >= 0x1p63};
     if (std::ranges::find(columns_, column) == columns_.end()) columns_.push_back(std::move(column));
   }
 }

@@ -26,6 +26,7 @@ class RoundingWatch {
   struct Column {
     std::string table;
     int index = 0;
+    bool exceeds_integers = false;
     friend bool operator==(const Column&, const Column&) = default;
   };
 
