@@ -56,6 +56,10 @@ Http2Session::~Http2Session() = default;
 
 bool Http2Session::tick(TimePoint now) {
   now_ = now;
+  while (!late_resets_.empty() && late_resets_.front().second <= now) {
+    frames_.add_reset(late_resets_.front().first, Http2Error::kNoError);
+    late_resets_.erase(late_resets_.begin());
+  }
   bool any_waits = false;
   const bool is_full = side_ == Side::kServer && used_bytes_ > options_.max_connection_bytes;
   const auto patience = is_full ? options_.stall_timeout / kPatienceWhenFull : options_.stall_timeout;
@@ -95,6 +99,7 @@ Result<> Http2Session::submit_response(Http2Stream& stream, const ResponseHead& 
   if (head.headers.list_size_bytes() > kMaxSentHeaderBytes) {
     return fail(Error::invalid_argument("the response headers exceed {} bytes", kMaxSentHeaderBytes));
   }
+  stream.status_ = head.status;
   stream.ended_in_head_ = end;
   stream.head_sent_ = true;
   if (!stream.reset_) frames_.add_response(stream.id_, head, end, content_length);
@@ -123,6 +128,15 @@ void Http2Session::send_interim(Http2Stream& stream, const ResponseHead& head) {
 void Http2Session::send_continue(Http2Stream& stream) {
   stream.expects_continue_ = false;
   send_interim(stream, {.status = 100});
+}
+
+Http2Session::TimePoint Http2Session::next_late_reset(TimePoint now) {
+  for (auto& [id, due] : late_resets_) due = std::min(due, now + kRefusalGrace);
+  return late_resets_.empty() ? TimePoint::max() : late_resets_.front().second;
+}
+
+void Http2Session::forget_late_reset(std::int32_t id) {
+  std::erase_if(late_resets_, [id](const auto& late) { return late.first == id; });
 }
 
 Result<Http2Stream*> Http2Session::request(const RequestHead& head, bool end) {
@@ -472,7 +486,8 @@ void Http2Session::take_body(std::string_view data) {
 void Http2Session::end_data() {
   expects_ = Expects::kFrame;
   if (!data_.has(internal::kEndStreamFlag)) return;
-  if (Http2Stream* stream = find_live(data_.stream)) finish_message(*stream);
+  if (Http2Stream* stream = find_live(data_.stream)) return finish_message(*stream);
+  forget_late_reset(data_.stream);
 }
 
 void Http2Session::on_priority(const FrameHeader& header, std::string_view payload) {
@@ -489,7 +504,7 @@ void Http2Session::on_reset_frame(const FrameHeader& header, std::string_view pa
   if (payload.size() != 4) return fail_with(Http2Error::kFrameSizeError, "invalid RST_STREAM frame size");
   if (is_idle(header.stream)) return fail_with(Http2Error::kProtocolError, "RST_STREAM frame on an idle stream");
   Http2Stream* stream = find(header.stream);
-  if (stream == nullptr) return;
+  if (stream == nullptr) return forget_late_reset(header.stream);
   count_reset(*stream);
   close_stream(header.stream, static_cast<Http2Error>(internal::read_number(payload, 0, 4)));
 }
@@ -852,7 +867,12 @@ void Http2Session::finish_sending(Http2Stream& stream) {
   if (!stream.remote_ended_) {
     if (side_ == Side::kClient) return;
     // The response is complete, so the rest of the request is not needed (RFC 9113 section 8.1).
-    queue_reset(stream.id_, Http2Error::kNoError);
+    if (stream.status_ >= 300 && late_resets_.size() < options_.max_concurrent_streams) {
+      reset_streams_.add(stream.id_);
+      late_resets_.emplace_back(stream.id_, TimePoint::max());
+    } else {
+      queue_reset(stream.id_, Http2Error::kNoError);
+    }
   }
   close_stream(stream.id_, Http2Error::kNoError);
 }

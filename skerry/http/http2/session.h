@@ -70,6 +70,7 @@ class Http2Stream {
 
   std::int32_t id_ = 0;
   RequestHead head_;
+  /// Of the response, received or sent.
   int status_ = 0;
   Headers trailers_;
   std::optional<Error> refusal_;
@@ -148,6 +149,9 @@ class Http2Session {
   static constexpr std::size_t kMinTakenBytes = 4096;
   /// The stall timeout is divided by this while the connection exceeds max_connection_bytes.
   static constexpr int kPatienceWhenFull = 10;
+  /// How long a client may take to end an upload that was refused. If the RST_STREAM comes with the response, curl 7
+  /// reports a stream error instead of the status.
+  static constexpr std::chrono::seconds kRefusalGrace{1};
   /// The maximum size of outgoing headers or trailers, as defined in RFC 9113 section 6.5.2.
   static constexpr std::size_t kMaxSentHeaderBytes = 1024 * 1024;
 
@@ -181,6 +185,9 @@ class Http2Session {
   void send_interim(Http2Stream& stream, const ResponseHead& head);
   /// Sends an interim "100".
   void send_continue(Http2Stream& stream);
+  /// Starts the kRefusalGrace of the uploads that `produce` has refused. Returns when `tick` must reset the first one,
+  /// or TimePoint::max() if none waits.
+  TimePoint next_late_reset(TimePoint now);
 
   // Client.
 
@@ -269,6 +276,7 @@ class Http2Session {
   void finish_sending(Http2Stream& stream);
   void send_unsent();
   void close_reset_streams();
+  void forget_late_reset(std::int32_t id);
   void queue_reset(std::int32_t id, Http2Error code);
   void count_acknowledgement();
   void credit_stream(Http2Stream& stream, std::size_t bytes);
@@ -329,6 +337,8 @@ class Http2Session {
   // Output state.
   internal::Http2FrameQueue frames_;
   std::size_t pending_acknowledgements_ = 0;
+  /// Closed streams whose RST_STREAM waits, oldest first, and when it is due (max before `next_late_reset`).
+  std::vector<std::pair<std::int32_t, TimePoint>> late_resets_;
   /// The next stream to send in the round-robin ring.
   Http2Stream* ready_ = nullptr;
   /// Requests whose heads go out at the next `produce`, and streams to close then.

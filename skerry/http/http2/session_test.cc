@@ -182,8 +182,28 @@ TEST(Http2Session, a_response_before_the_end_of_the_request_tells_the_client_to_
   EXPECT_EQ(seen.response.status, 413);
   EXPECT_EQ(seen.response.headers.get("content-length"), "2");
   EXPECT_TRUE(seen.ended);
+  EXPECT_FALSE(seen.closed) << "the client has time to read the refusal";
+  EXPECT_EQ(pair.server.open_streams(), 0U);
+  const auto now = Http2Session::TimePoint() + std::chrono::hours(1);
+  ASSERT_EQ(pair.server.next_late_reset(now), now + Http2Session::kRefusalGrace);
+  (void)pair.server.tick(now + Http2Session::kRefusalGrace);
+  pair.pump();
   EXPECT_TRUE(seen.closed);
   EXPECT_EQ(seen.code, Http2Error::kNoError);
+}
+
+TEST(Http2Session, a_refused_upload_that_the_client_ends_is_not_reset) {
+  Http2Pair pair;
+  Http2Stream& stream = pair.post("/");
+  pair.pump();
+  ASSERT_TRUE(pair.server.respond(*pair.server_events.streams[stream.id()].stream, {.status = 401}, "no", {}, 2));
+  pair.pump();
+  pair.client.write(stream, "in flight");
+  pair.client.end(stream);
+  pair.pump();
+  EXPECT_EQ(pair.server.next_late_reset({}), Http2Session::TimePoint::max());
+  EXPECT_EQ(pair.server.glitches(), 0U);
+  EXPECT_FALSE(pair.server.finished());
 }
 
 TEST(Http2Session, the_client_opens_no_more_streams_than_the_server_allows) {

@@ -160,9 +160,14 @@ void Http2Server::finish_drain() {
 
 void Http2Server::on_written() {
   if (session_.finished()) return connection_.close_after_flush();
-  if (session_.open_streams() > 0) return;
-  if (draining_) return connection_.set_deadline(in(Connection::kLingerTime));
-  connection_.set_deadline(idle_end());
+  if (session_.open_streams() == 0) connection_.set_deadline(draining_ ? in(Connection::kLingerTime) : idle_end());
+  watch_late_resets(connection_.turn_time());
+}
+
+// While draining, an earlier deadline would cut short the wait for the PING.
+void Http2Server::watch_late_resets(TimePoint now) {
+  const TimePoint due = session_.next_late_reset(now);
+  if (due < connection_.deadline() && !draining_) connection_.set_deadline(due);
 }
 
 Http2Server::TimePoint Http2Server::idle_end() {
@@ -187,7 +192,12 @@ bool Http2Server::check_body_clocks(TimePoint now) {
 void Http2Server::on_deadline(TimePoint now) {
   if (session_.open_streams() == 0) {
     // The last stream may have closed without a response, as a cancelled request does.
-    if (!draining_ && now < idle_end()) return connection_.set_deadline(idle_end());
+    if (!draining_ && now < idle_end()) {
+      (void)session_.tick(now);
+      connection_.set_deadline(idle_end());
+      watch_late_resets(now);
+      return connection_.schedule_flush();
+    }
     if (!draining_) worker_.telemetry->count_limit("idle_timeout");
     session_.terminate(Http2Error::kNoError);
     return connection_.close_after_flush();
@@ -204,6 +214,7 @@ void Http2Server::on_deadline(TimePoint now) {
   if (step == Keepalive::Step::kPing) session_.ping();
   const TimePoint tick = now + (streams_wait || bodies_wait ? kTickInterval : kIdleTickInterval);
   connection_.set_deadline(std::min(tick, keepalive_.next()));
+  watch_late_resets(now);
   connection_.schedule_flush();
 }
 

@@ -124,6 +124,7 @@ class Http2Server final : public ConnectionProtocol, public Http2Events {
   void finish_drain();
   /// When the idle timeout expires; PINGs do not extend it. Precondition: no stream is open.
   TimePoint idle_end();
+  void watch_late_resets(TimePoint now);
 
   Connection& connection_;
   ServerWorker& worker_;

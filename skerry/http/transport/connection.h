@@ -149,6 +149,7 @@ class Connection final {
 
   /// Schedules on_deadline, replacing the previous deadline. kNever cancels it.
   void set_deadline(TimePoint when);
+  TimePoint deadline() const { return deadline_; }
   static constexpr TimePoint kNever = TimePoint::max();
 
   /// Drains the protocol at `when`, and closes the connection forcibly `grace` later.

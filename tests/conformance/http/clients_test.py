@@ -43,6 +43,10 @@ class Clients(unittest.TestCase):
         answer = run("curl", "-sS", "--http2", "-w", "%{http_version}", f"{self.server.url}/hello")
         self.assertEqual(answer, "hello world\n1.1")
 
+    def test_curl_sees_the_refusal_of_an_upload_that_is_not_read(self):
+        for answer, _, way in self.each_way("/missing", "-T", self.large, "-o", "/dev/null", "-w", "%{http_code}"):
+            self.assertEqual(answer, "404", way)
+
     def test_curl_uploads_with_and_without_a_length_and_gets_it_back(self):
         for number, source in enumerate((self.large, "-")):
             for url, way, _ in self.ways:
