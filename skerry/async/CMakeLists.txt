@@ -3,7 +3,7 @@
 set(debug_sources
   ${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/blocking_guard.cc ${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/watchdog.cc)
 # These read megabytes of debug information for a report or a profile. Unoptimised, that can take a minute.
-set(readers symbols/dwarf_unit.cc symbols/elf_file.cc symbols/line_program.cc symbols/source_places.cc)
+set(readers symbols/dwarf_unit.cc internal/elf_file.cc symbols/line_program.cc symbols/source_places.cc)
 list(TRANSFORM readers PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 set_source_files_properties(${readers} PROPERTIES COMPILE_OPTIONS -O2 SKIP_PRECOMPILE_HEADERS ON)
 

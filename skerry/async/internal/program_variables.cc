@@ -8,7 +8,7 @@
 
 #include <bit>
 
-#include "skerry/async/symbols/elf_file.h"
+#include "skerry/async/internal/elf_file.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/unique_fd.h"
 

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "skerry/async/symbols/elf_file.h"
+#include "skerry/async/internal/elf_file.h"
 #include "skerry/base/internal/byte_reader.h"
 
 namespace skerry::internal {

@@ -9,8 +9,8 @@
 #include <span>
 #include <vector>
 
+#include "skerry/async/internal/elf_file.h"
 #include "skerry/async/internal/module_places.h"
-#include "skerry/async/symbols/elf_file.h"
 
 namespace skerry::internal {
 

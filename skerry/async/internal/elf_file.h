@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ElfFile finds the sections and symbols in the bytes of a 64-bit ELF file. It accepts arbitrary bytes.
+// ElfFile finds the loader, sections and symbols in the bytes of a 64-bit ELF file. It accepts arbitrary bytes.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,13 @@ class ElfFile {
  public:
   /// `bytes` must outlive this object and the views that it returns.
   explicit ElfFile(std::string_view bytes);
+
+  /// The header's e_machine, such as EM_X86_64. Zero unless the bytes start with the header of a 64-bit file.
+  std::uint16_t machine() const { return machine_; }
+  /// Whether it has segments, and they and its tables lie within the bytes.
+  bool is_whole() const { return is_whole_; }
+  /// The path of the dynamic loader. A static program has none.
+  std::optional<std::string_view> loader() const { return loader_; }
 
   bool has(std::string_view section_name) const;
   /// Empty if the section is missing or compressed.
@@ -35,6 +43,9 @@ class ElfFile {
     std::string_view bytes;
   };
   std::vector<Section> sections_;
+  std::uint16_t machine_ = 0;
+  bool is_whole_ = false;
+  std::optional<std::string_view> loader_;
 };
 
 }  // namespace skerry::internal

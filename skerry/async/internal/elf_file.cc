@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/async/symbols/elf_file.h"
+#include "skerry/async/internal/elf_file.h"
 
 #include <elf.h>
 
@@ -12,6 +12,18 @@ namespace skerry::internal {
 ElfFile::ElfFile(std::string_view bytes) {
   const auto head = ByteReader(bytes).read<Elf64_Ehdr>();
   if (!bytes.starts_with(ELFMAG) || head.e_ident[EI_CLASS] != ELFCLASS64) return;
+  machine_ = head.e_machine;
+  const auto holds = [&](std::uint64_t offset, std::uint64_t size) {
+    return ByteReader(bytes, offset).take(size).size() == size;
+  };
+  is_whole_ = head.e_phnum > 0 && holds(head.e_phoff, head.e_phnum * sizeof(Elf64_Phdr)) &&
+              holds(head.e_shoff, head.e_shnum * sizeof(Elf64_Shdr));
+  for (std::uint64_t i = 0; is_whole_ && i < head.e_phnum; ++i) {
+    const auto segment = ByteReader(bytes, head.e_phoff + (i * sizeof(Elf64_Phdr))).read<Elf64_Phdr>();
+    is_whole_ = holds(segment.p_offset, segment.p_filesz);
+    if (segment.p_type == PT_INTERP && segment.p_filesz > 0)
+      loader_ = ByteReader(ByteReader(bytes, segment.p_offset).take(segment.p_filesz)).text();
+  }
   const auto header_of = [&](std::uint64_t index) {
     return ByteReader(bytes, head.e_shoff + (index * sizeof(Elf64_Shdr))).read<Elf64_Shdr>();
   };
