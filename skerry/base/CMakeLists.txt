@@ -9,6 +9,7 @@ skerry_library(base
   TESTS clock_test.cc encoding_test.cc error_test.cc ids_test.cc json_mapping_test.cc json_test.cc json_writer_test.cc
         utf8_test.cc internal/lru_map_test.cc internal/quantity_test.cc internal/rfc3339_test.cc
         internal/saved_text_test.cc internal/text_test.cc internal/url_parts_test.cc internal/varint_test.cc
+        internal/throttle_test.cc
         model_test.cc rules_test.cc internal/mapping_faults_test.cc internal/time_zone_test.cc
         internal/decimal_test.cc internal/json_tag_test.cc time_types_test.cc)
 # From this version on, <fmt/core.h> declares fmt::format only on request.

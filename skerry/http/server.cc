@@ -17,6 +17,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/base/internal/throttle.h"
 #include "skerry/http/server/connection.h"
 #include "skerry/http/server/running_write.h"
 #include "skerry/net/listener.h"
@@ -80,7 +81,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   std::vector<std::shared_ptr<ServerWorker>> workers_;
   std::atomic<std::size_t> open_connections_{0};
   std::atomic<std::size_t> listeners_running_{0};
-  std::atomic<std::chrono::steady_clock::time_point> next_refusal_log_{};
+  skerry::internal::Throttle refusal_warnings_{kRefusalLogInterval};
   Event stopping_;
   Event stopped_;
   std::chrono::steady_clock::time_point stop_deadline_{};
@@ -208,9 +209,7 @@ void Server::Impl::start_connection(ServerWorker* worker, std::unique_ptr<net::S
     open_connections_.fetch_sub(1);
     worker->refused_connections.add();
     worker->telemetry->count_limit("max_connections");
-    const auto now = steady_now();
-    auto due = next_refusal_log_.load();
-    if (now >= due && next_refusal_log_.compare_exchange_strong(due, now + kRefusalLogInterval)) {
+    if (refusal_warnings_.allows()) {
       log::warning(
           "refusing new connections because the limit is reached; raise max_connections if this is normal load",
           {{"max_connections", options_.max_connections}});

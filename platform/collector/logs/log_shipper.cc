@@ -9,7 +9,6 @@
 #include "platform/collector/storage/damage.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
-#include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/net/tls.h"
 #include "skerry/telemetry/ambient.h"
@@ -21,8 +20,6 @@ namespace {
 
 constexpr std::size_t kMaxBulkResponseBytes = 32 * 1024 * 1024;
 constexpr std::size_t kMaxCursorFileBytes = 32;
-// The warning may itself become a log line that is rejected.
-constexpr std::chrono::minutes kRejectionWarningInterval{1};
 
 struct BulkAnswer {
   int status = 0;
@@ -195,9 +192,7 @@ Task<> LogShipper::send_some(http::Client* client, std::vector<std::string>* ite
 
 void LogShipper::reject(std::string_view problem) {
   ++rejected_;
-  const auto now = steady_now();
-  if (last_rejection_warning_ && now < *last_rejection_warning_ + kRejectionWarningInterval) return;
-  last_rejection_warning_ = now;
+  if (!rejection_warnings_.allows()) return;
   log::warning("Elasticsearch rejected a log line", {{"error", problem}, {"rejected_so_far", rejected_.load()}});
 }
 

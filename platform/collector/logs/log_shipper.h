@@ -16,6 +16,7 @@
 #include "platform/collector/logs/log_store.h"
 #include "platform/collector/logs_settings.h"
 #include "skerry/async/task.h"
+#include "skerry/base/internal/throttle.h"
 #include "skerry/http/client.h"
 #include "skerry/resilience/backoff.h"
 
@@ -79,7 +80,8 @@ class LogShipper {
   http::ClientOptions client_options_;
   /// Shrinks when the server says that a request is too large.
   std::size_t max_request_bytes_;
-  std::optional<std::chrono::steady_clock::time_point> last_rejection_warning_;
+  /// The warning may itself become a log line that is rejected.
+  skerry::internal::Throttle rejection_warnings_{std::chrono::minutes(1)};
   std::atomic<std::uint64_t> cursor_{0};
   std::atomic<std::uint64_t> delivered_{0};
   std::atomic<std::uint64_t> rejected_{0};

@@ -12,8 +12,8 @@
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/stage/explaining.h"
 #include "platform/gateway/stage/feature.h"
-#include "skerry/base/clock.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/base/internal/throttle.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/limit.h"
 #include "skerry/telemetry/log.h"
@@ -28,9 +28,7 @@ constexpr std::chrono::seconds kFailureLogInterval{1};
 class UpstreamFailureLog final : public Component {
  public:
   void write(const Route& route, const Error& error) {
-    const auto now = steady_now();
-    auto due = next_.load();
-    if (now < due || !next_.compare_exchange_strong(due, now + kFailureLogInterval)) return;
+    if (!throttle_.allows()) return;
     log::warning("upstream request failed", {{"route", route.name},
                                              {"upstream", route.upstream()},
                                              {"protocol", route.protocol == http::Protocol::kHttp1 ? "http1" : "http2"},
@@ -38,7 +36,7 @@ class UpstreamFailureLog final : public Component {
   }
 
  private:
-  std::atomic<std::chrono::steady_clock::time_point> next_{};
+  skerry::internal::Throttle throttle_{kFailureLogInterval};
 };
 
 bool is_tls_refusal(const Error& error) {

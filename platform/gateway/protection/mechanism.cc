@@ -7,11 +7,6 @@
 #include "skerry/telemetry/log.h"
 
 namespace skerry::platform::gateway {
-namespace {
-
-constexpr std::chrono::seconds kMechanismLogInterval{60};
-
-}  // namespace
 
 Mechanism::Mechanism(std::string kind, std::string name, std::string_view normal_state, telemetry::Metrics& metrics,
                      bool with_gauges)
@@ -38,8 +33,7 @@ void Mechanism::trip(std::string_view state, std::string_view reason, TimePoint 
   }
   events_of_state_.increment();
   tripped_.reason = reason;
-  if (now >= next_log_ && !is_tripped(now)) {
-    next_log_ = now + kMechanismLogInterval;
+  if (!is_tripped(now) && log_lines_.allows(now)) {
     log::info("gateway protection is active",
               {{"kind", tripped_.kind}, {"name", tripped_.name}, {"state", state}, {"reason", reason}});
   }

@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "platform/gateway/stage/component.h"
+#include "skerry/base/internal/throttle.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::gateway {
@@ -52,7 +53,7 @@ class Mechanism {
   /// As of the last trip().
   MechanismState tripped_;
   telemetry::Counter events_of_state_;
-  TimePoint next_log_ = TimePoint::min();
+  skerry::internal::Throttle log_lines_{std::chrono::minutes(1)};
   telemetry::MetricCallback active_gauge_;
   telemetry::MetricCallback enabled_gauge_;
 };

@@ -18,8 +18,6 @@
 namespace skerry::platform::gateway {
 namespace {
 
-/// Failed connections are all counted, but logged no more often than this.
-constexpr std::chrono::seconds kTcpWarningInterval{1};
 constexpr std::string_view kNoTcpRoute = "none";
 
 class CountedConnection {
@@ -187,9 +185,7 @@ void TcpServer::count(std::string_view route, std::string_view outcome, std::str
                 {"route", "outcome"})
       .with({route, outcome})
       .increment();
-  const auto now = steady_now();
-  auto due = next_warning_.load();
-  if (problem.empty() || now < due || !next_warning_.compare_exchange_strong(due, now + kTcpWarningInterval)) return;
+  if (problem.empty() || !warnings_.allows()) return;
   log::warning("a TCP connection was not passed on", {{"route", route}, {"error", problem}});
 }
 

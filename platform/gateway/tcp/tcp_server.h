@@ -13,6 +13,7 @@
 #include "platform/gateway/tcp/relay.h"
 #include "skerry/async/channel.h"
 #include "skerry/async/sync.h"
+#include "skerry/base/internal/throttle.h"
 #include "skerry/http/server.h"
 #include "skerry/net/listener.h"
 
@@ -53,7 +54,8 @@ class TcpServer : public std::enable_shared_from_this<TcpServer> {
   telemetry::Metrics& metrics_;
   /// By listener. The keys never change.
   std::map<std::string, std::atomic<std::size_t>, std::less<>> open_;
-  std::atomic<std::chrono::steady_clock::time_point> next_warning_{};
+  /// Failed connections are all counted, but not all logged.
+  skerry::internal::Throttle warnings_{std::chrono::seconds(1)};
   Event stopping_;
   Event cutting_;
   /// Set when the last copy of `running_` is gone.

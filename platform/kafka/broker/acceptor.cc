@@ -12,6 +12,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/throttle.h"
 #include "skerry/net/listener.h"
 #include "skerry/telemetry/log.h"
 
@@ -52,7 +53,7 @@ class Acceptor::Impl : public std::enable_shared_from_this<Impl> {
   const std::shared_ptr<net::TlsServer> tls_;
   std::atomic<std::size_t> open_connections_{0};
   std::atomic<std::size_t> workers_running_{0};
-  std::atomic<std::chrono::steady_clock::time_point> next_refusal_log_{};
+  skerry::internal::Throttle refusal_warnings_{kRefusalLogInterval};
   Event stopping_;
   Event stopped_;
   std::chrono::steady_clock::time_point stop_deadline_{};
@@ -127,9 +128,7 @@ Task<> Acceptor::Impl::accept_all(Scope& connections, net::Listener* listener, O
 }
 
 void Acceptor::Impl::report_refusal() {
-  const auto now = steady_now();
-  auto due = next_refusal_log_.load();
-  if (now < due || !next_refusal_log_.compare_exchange_strong(due, now + kRefusalLogInterval)) return;
+  if (!refusal_warnings_.allows()) return;
   skerry::log::warning("the broker refuses new connections because its limit is reached; if this is normal load, " +
                            limit_advice("max_connections"),
                        {{"max_connections", max_connections_}});

@@ -6,7 +6,6 @@
 #include "platform/kafka/broker/broker.h"
 #include "platform/kafka/protocol/errors.h"
 #include "skerry/async/sleep.h"
-#include "skerry/base/clock.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::platform::kafka {
@@ -118,12 +117,8 @@ void BrokerMetrics::fetched(const std::string& topic, std::size_t bytes) {
 void BrokerMetrics::refused(protocol::ErrorCode code) { errors_.with({protocol::error_name(code)}).increment(); }
 
 bool BrokerMetrics::may_warn(const std::string& message) {
-  const auto now = steady_now();
   const std::lock_guard lock(warnings_mutex_);
-  auto& due = next_warnings_[message];
-  if (now < due) return false;
-  due = now + std::chrono::minutes(1);
-  return true;
+  return warnings_.try_emplace(message, std::chrono::minutes(1)).first->second.allows();
 }
 
 void BrokerMetrics::limit_reached(const std::string& message) {

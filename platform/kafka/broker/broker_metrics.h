@@ -14,6 +14,7 @@
 #include "platform/kafka/log/log_store.h"
 #include "platform/kafka/protocol/api_key.h"
 #include "platform/kafka/protocol/error_code.h"
+#include "skerry/base/internal/throttle.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::kafka {
@@ -64,7 +65,7 @@ class BrokerMetrics {
   telemetry::Gauge connections_;
   std::vector<telemetry::MetricCallback> callbacks_;
   std::mutex warnings_mutex_;
-  std::map<std::string, std::chrono::steady_clock::time_point> next_warnings_;
+  std::map<std::string, skerry::internal::Throttle> warnings_;
 };
 
 }  // namespace skerry::platform::kafka

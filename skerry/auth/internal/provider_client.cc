@@ -2,7 +2,6 @@
 #include "skerry/auth/internal/provider_client.h"
 
 #include "skerry/async/timeout.h"
-#include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/resilience/retry_after.h"
 #include "skerry/telemetry/log.h"
@@ -50,9 +49,7 @@ Task<http::Response> ProviderClient::post(std::string url, http::Query form, std
 }
 
 Error ProviderClient::report_failure(std::string_view url, const Error& cause) {
-  const std::lock_guard lock(mutex_);
-  if (const auto now = steady_now(); now >= next_warning_) {
-    next_warning_ = now + kProviderWarningInterval;
+  if (warnings_.allows()) {
     log::warning("a call to the identity provider failed",
                  {{"url", url.substr(0, url.find('?'))}, {"error", cause.to_string()}});
   }

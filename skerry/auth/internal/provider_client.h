@@ -3,10 +3,10 @@
 // ProviderClient calls an identity provider, with limits on time, size and concurrency. It follows no redirects.
 #pragma once
 
-#include <mutex>
 #include <string>
 
 #include "skerry/auth/provider_connection.h"
+#include "skerry/base/internal/throttle.h"
 #include "skerry/http/client.h"
 #include "skerry/http/uri.h"
 
@@ -38,8 +38,7 @@ class ProviderClient {
 
   const std::chrono::milliseconds timeout_;
   http::Client client_;
-  std::mutex mutex_;
-  std::chrono::steady_clock::time_point next_warning_;
+  skerry::internal::Throttle warnings_{kProviderWarningInterval};
 };
 
 }  // namespace skerry::auth::internal

@@ -26,7 +26,6 @@ using std::chrono::milliseconds;
 constexpr milliseconds kMaxCacheDuration = std::chrono::years(10);
 constexpr BackoffPolicy kLeasePolling{.first = milliseconds(2), .max = milliseconds(50)};
 constexpr int kMaxInvalidationAttempts = 3;
-constexpr std::chrono::minutes kWarningInterval{1};
 // The nodes of the list and the index, and the allocation of the value.
 constexpr std::size_t kEntryOverheadBytes = 256;
 // Stored among the details of an error whose message is private.
@@ -244,8 +243,7 @@ Task<> UntypedCache::finish_shared(std::string_view key, std::string token, std:
 
 void UntypedCache::note_shared_failure(const Error& error) {
   meters_.redis_errors.increment();
-  if (steady_now() < next_warning_.load()) return;
-  next_warning_ = steady_now() + kWarningInterval;
+  if (!warnings_.allows()) return;
   log::warning("a cache operation on Redis failed", {{"cache", options_.name}, {"error", error.to_string()}});
 }
 

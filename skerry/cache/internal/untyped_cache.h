@@ -11,6 +11,7 @@
 #include <string>
 
 #include "skerry/async/task.h"
+#include "skerry/base/internal/throttle.h"
 #include "skerry/cache/options.h"
 #include "skerry/telemetry/metrics.h"
 
@@ -70,7 +71,7 @@ class UntypedCache {
   std::shared_ptr<Listener> listener_;
   std::once_flag meters_registered_;
   Meters meters_;
-  std::atomic<std::chrono::steady_clock::time_point> next_warning_{};
+  skerry::internal::Throttle warnings_{std::chrono::minutes(1)};
 };
 
 }  // namespace skerry::cache::internal

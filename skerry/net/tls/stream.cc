@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "skerry/base/check.h"
-#include "skerry/base/clock.h"
 #include "skerry/net/tls/error.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
@@ -30,16 +29,13 @@ constexpr std::size_t kMaxBytesWithoutData = 64 * 1024;
 constexpr std::string_view kPlainHttpAnswer =
     "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 42\r\nConnection: close\r\n\r\n"
     "This port speaks TLS: use an https:// URL\n";
-constexpr std::chrono::seconds kRefusalLogInterval{10};
 
 /// Other failures of a handshake are only counted, because scanners cause them all day.
 void report_refused_certificate(const SSL* connection, const Address& client, HandshakeCounts& counts) {
   const long verdict = SSL_get_verify_result(connection);
   const bool is_missing = ERR_GET_REASON(ERR_peek_error()) == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE;
   if (verdict == X509_V_OK && !is_missing) return;
-  const auto now = steady_now();
-  auto due = counts.next_warning.load();
-  if (now < due || !counts.next_warning.compare_exchange_strong(due, now + kRefusalLogInterval)) return;
+  if (!counts.refusal_warnings.allows()) return;
   log::warning("refused a TLS client; it needs a valid certificate from one of the client CAs",
                {{"client", client.to_string()},
                 {"reason", is_missing ? "it sent no certificate" : X509_verify_cert_error_string(verdict)}});

@@ -19,6 +19,7 @@
 #include <span>
 #include <string>
 
+#include "skerry/base/internal/throttle.h"
 #include "skerry/net/stream.h"
 #include "skerry/net/tls/context.h"
 
@@ -32,8 +33,7 @@ struct HandshakeCounts {
   std::atomic<std::uint64_t> begun{0};
   std::atomic<std::uint64_t> succeeded{0};
   std::atomic<std::uint64_t> failed{0};
-  /// When the next refused certificate may be logged.
-  std::atomic<std::chrono::steady_clock::time_point> next_warning{};
+  skerry::internal::Throttle refusal_warnings{std::chrono::seconds(10)};
 };
 
 class TlsStream final : public Stream {

@@ -82,12 +82,6 @@ Task<std::uint32_t> ServiceDiscovery::count_slots(std::string service) {
       .as_server_fault();
 }
 
-bool ServiceDiscovery::may_warn() {
-  const auto now = steady_now();
-  auto due = next_warning_.load();
-  return now >= due && next_warning_.compare_exchange_strong(due, now + std::chrono::seconds(10));
-}
-
 Task<> ServiceDiscovery::keep_registered(Live<discovery::Instance> instance, Live<bool> registered) {
   discovery::RegistrarOptions options;
   options.on_state = [this, registered = std::move(registered)](const Result<>& state) {

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "skerry/base/internal/throttle.h"
 #include "skerry/discovery/directory.h"
 #include "skerry/discovery/internal/service_resolver.h"
 #include "skerry/service/lifecycle/task_queue.h"
@@ -35,7 +36,7 @@ class ServiceDiscovery {
   /// Call resolver() first. Thread-safe, like may_warn().
   Task<std::uint32_t> count_slots(std::string service);
   /// True at most once in ten seconds.
-  bool may_warn();
+  bool may_warn() { return warnings_.allows(); }
   /// Keeps the instance registered until cancelled. Sets `registered` after the
   /// first registration and never resets it: a registry outage must not take every instance out of rotation.
   Task<> keep_registered(Live<discovery::Instance> instance, Live<bool> registered);
@@ -47,7 +48,7 @@ class ServiceDiscovery {
   telemetry::Telemetry& telemetry_;
   std::shared_ptr<discovery::Directory> directory_;
   std::shared_ptr<discovery::ServiceResolver> resolver_;
-  std::atomic<std::chrono::steady_clock::time_point> next_warning_{};
+  skerry::internal::Throttle warnings_{std::chrono::seconds(10)};
 };
 
 }  // namespace skerry::internal

@@ -15,8 +15,6 @@
 namespace skerry::internal {
 namespace {
 
-constexpr std::chrono::seconds kOverloadWarningInterval{10};
-
 struct Arrival {
   bool is_refused;
   mutable ShedQueue::Place place;
@@ -74,8 +72,7 @@ Task<http::Response> LoadShedder::admit(http::Request request, std::chrono::nano
 Task<http::Response> LoadShedder::shed(bool is_grpc, std::string_view resource) {
   co_await EndIfCancelled();
   const auto now = steady_now();
-  auto due = next_warning_.load(std::memory_order_relaxed);
-  if (now >= due && next_warning_.compare_exchange_strong(due, now + kOverloadWarningInterval)) {
+  if (warnings_.allows(now)) {
     log::warning("the service is overloaded and rejects requests; add capacity or raise --shed-load",
                  {{"waiting_for", resource}, {"target_ms", target_.count()}});
   }

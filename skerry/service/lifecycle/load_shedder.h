@@ -13,6 +13,7 @@
 #include <memory>
 #include <vector>
 
+#include "skerry/base/internal/throttle.h"
 #include "skerry/http/routes.h"
 #include "skerry/resilience/internal/shed_queue.h"
 
@@ -61,7 +62,7 @@ class LoadShedder {
   std::vector<std::unique_ptr<OfWorker>> workers_;
   std::vector<std::shared_ptr<ShedQueue>> database_queues_;  // by route
   std::atomic<std::uint64_t> refused_calls_{0};
-  std::atomic<std::chrono::steady_clock::time_point> next_warning_{};
+  skerry::internal::Throttle warnings_{std::chrono::seconds(10)};
 };
 
 }  // namespace skerry::internal

@@ -18,7 +18,6 @@ namespace {
 constexpr std::chrono::milliseconds kMaxSchedulerSleep{1000};
 constexpr std::chrono::milliseconds kMinGroupInterval{10};
 constexpr std::chrono::milliseconds kMaxReloadInterval{2000};
-constexpr std::chrono::minutes kMissedWarningInterval{10};
 
 }  // namespace
 
@@ -125,7 +124,7 @@ void RuleManager::define(const std::string& file, std::vector<RuleGroupDefinitio
   for (RuleGroupDefinition& group : groups) {
     const GroupKey key{file, group.name};
     if (group.interval.count() <= 0) group.interval = settings_.evaluation_interval;
-    const auto [place, is_new] = slots_.try_emplace(key, Slot{.group = RuleGroup(group)});
+    const auto [place, is_new] = slots_.try_emplace(key, RuleGroup(group));
     Slot& slot = place->second;
     slot.description = {file, group.name, std::max(group.interval, kMinGroupInterval), group.limit, {}};
     slot.removed = false;
@@ -185,8 +184,7 @@ std::chrono::milliseconds RuleManager::start_due_groups(Scope& scope) {
 
 void RuleManager::note_missed(const GroupKey& key, Slot& slot) {
   missed_.increment();
-  if (steady_now() < slot.next_warning) return;
-  slot.next_warning = steady_now() + kMissedWarningInterval;
+  if (!slot.missed_warnings.allows()) return;
   log::warning(
       "a group of rules misses evaluations; simplify the slow rules in /api/v1/rules, or raise "
       "telemetry.alerts.max_concurrent_groups",

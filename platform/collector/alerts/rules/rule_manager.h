@@ -23,6 +23,7 @@
 #include "platform/collector/storage/clock_jumps.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
+#include "skerry/base/internal/throttle.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::collector::alerts {
@@ -67,6 +68,8 @@ class RuleManager {
   /// The content of each file, or why it cannot be read, and its language.
   using FileContents = std::map<std::string, std::pair<Result<std::string>, RuleLanguage>>;
   struct Slot {
+    explicit Slot(RuleGroup rules) : group(std::move(rules)) {}
+
     RuleGroup group;
     RuleGroupStatus description;
     /// Takes effect before the next evaluation.
@@ -77,7 +80,7 @@ class RuleManager {
     bool restored = false;
     /// Its last evaluation was slow.
     bool is_slow = false;
-    std::chrono::steady_clock::time_point next_warning = {};
+    skerry::internal::Throttle missed_warnings{std::chrono::minutes(10)};
     Timestamp next = 0;
   };
 
