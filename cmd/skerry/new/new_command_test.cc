@@ -25,8 +25,13 @@ TEST(NewCommand, fills_in_every_placeholder) {
     const disk::TemporaryDirectory parent;
     ASSERT_TRUE(create_project({.name = "order-history", .kind = kind}, parent.path()));
     for (const auto& entry : std::filesystem::recursive_directory_iterator(parent.path())) {
-      EXPECT_TRUE(entry.is_directory() || !text_of(entry.path()).contains('@')) << entry.path();
+      if (entry.is_directory()) continue;
+      const std::string text = text_of(entry.path());
+      // The workflow names the versions of its actions.
+      for (std::size_t at = text.find('@'); at != std::string::npos; at = text.find('@', at + 1))
+        EXPECT_TRUE(entry.path().extension() == ".yml" && text[at + 1] == 'v') << entry.path();
     }
+    EXPECT_TRUE(text_of(parent.path("order-history/.github/workflows/test.yml")).contains("--workflow --preset test"));
     EXPECT_EQ(text_of(parent.path("order-history/proto/api.proto")).contains("service OrderHistoryService {"),
               std::string_view(kind) == "grpc");
   }
