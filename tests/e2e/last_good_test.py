@@ -80,7 +80,7 @@ class LastGood(Project):
         self.assert_fallen_back("the application fails to load")
         self.write("web.env", "MODE=new\n")
         self.wait_for_mode("new")
-        self.assertEqual(self.project_problems(), [])
+        wait_until("the problem ends", lambda: self.project_problems() == [])
         wait_until("the correction is kept", lambda: "new" in json.loads(self.kept.read_text())["version"])
 
     def test_a_project_that_cannot_start_is_replaced_by_the_last_good_one(self):
