@@ -92,6 +92,9 @@ Result<> check_file(const DevDatabase& database) {
     folder = folder.parent_path();
     if (has_run_in_production(folder)) return fail(used_in_production(folder));
   }
+  // Only `skerry run` gives a file an id. One in the data directory has been copied there.
+  if (!database.is_own && !backup::read_store_id(database.file).value_or("").empty())
+    return fail(used_in_production(database.file));
   if (backup::has_data(database.file)) return {};
   return fail(Error::not_found("{} has no database at {}; it creates one when it first needs it under skerry dev",
                                database.service, database.file.string()));
@@ -110,13 +113,23 @@ Result<> check_server(const DevDatabase& database, const backup::Store& store) {
         "server on localhost",
         store.text()));
   }
+  return {};
+}
+
+// Empty for a socket and for libpq's default, either of which may belong to any local server.
+std::string_view local_port(std::string_view host) {
+  if (!host.starts_with("127.") && !host.starts_with('[')) return {};
+  return host.contains(':') && !host.ends_with(']') ? host.substr(host.rfind(':') + 1) : "the usual one";
+}
+
+Result<> check_unused_by_run(const DevDatabase& database) {
   for (const RunningDev& system : list_running_devs()) {
     const backup::DataIdentity other = backup::read_identity(system.data).value_or(backup::DataIdentity());
-    const auto is_same = [&store](const backup::Store& one) { return backup::is_same_server(one, store); };
-    if (other.commands.contains("run") && std::ranges::any_of(other.stores | std::views::values, is_same)) {
+    if (other.commands.contains("run") && may_use(database, system.data, other.stores)) {
       return fail(Error::failed_precondition(
-          "skerry run is using {} for {}, so it counts as production; develop with another database", store.text(),
-          system.data.string()));
+          "skerry run is using {} for {}, or one that cannot be told from it, so it counts as production; develop with "
+          "a database of another name",
+          database.text(), system.data.string()));
     }
   }
   return {};
@@ -142,6 +155,31 @@ std::string DevDatabase::text() const {
   return fmt::format("the {} {} of {}", engine == sql::Engine::kMysql ? "database" : "schema", schema, server.text());
 }
 
+bool may_use(const DevDatabase& database, const std::filesystem::path& data, const backup::StoreMap& stores) {
+  const backup::Store& ours = database.server;
+  const auto may_be_our_server = [&ours](std::string_view host) {
+    const auto may_be_its_port = [port = local_port(host)](std::string_view our_host) {
+      return port.empty() || local_port(our_host).empty() || port == local_port(our_host);
+    };
+    return is_on_this_machine(host) && (ours.hosts.empty() || std::ranges::any_of(ours.hosts, may_be_its_port));
+  };
+  for (const auto& [role, store] : stores) {
+    if (!role.starts_with(backup::kDatabaseRole) || store.engine != ours.engine) continue;
+    std::error_code ignored;
+    if (store.is_local() && std::filesystem::equivalent(data / store.name, database.file, ignored)) return true;
+    if (store.is_local()) continue;
+    if (ours.id.contains('/') && ours.id == store.id) return true;
+    std::string name = store.name.substr(0, store.name.find('?'));
+    if (database.engine == sql::Engine::kMysql && name.empty()) {
+      name = selector_in(store.name, "database-prefix");
+      name += role.substr(std::string_view(backup::kDatabaseRole).size());
+    }
+    if (name != (database.engine == sql::Engine::kMysql ? database.schema : ours.name)) continue;
+    if (store.hosts.empty() ? may_be_our_server("") : std::ranges::any_of(store.hosts, may_be_our_server)) return true;
+  }
+  return false;
+}
+
 Result<DevDatabase> find_dev_database(const DevSettings& settings, const std::string& service,
                                       const std::string& schema) {
   const std::vector<ServiceEntry>& all = settings.project.services;
@@ -163,6 +201,8 @@ Result<DevDatabase> find_dev_database(const DevSettings& settings, const std::st
   DevDatabase found = locate(settings, *entry, stores, schema);
   Result<> checked = check_last_used(service, identity->stores, store);
   if (checked) checked = store.is_local() ? check_file(found) : check_server(found, store);
+  if (checked && !store.is_local()) found.server.id = identity->stores.at(backup::kDatabaseRole + service).id;
+  if (checked) checked = check_unused_by_run(found);
   if (!checked) return fail(std::move(checked));
   for (const ServiceEntry& other : all) {
     const bool is_version = other.own_name() == entry->own_name();

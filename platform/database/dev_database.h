@@ -37,6 +37,10 @@ struct DevDatabase {
   std::string text() const;
 };
 
+/// Whether the system with this directory and these stores may have that database. One server has many addresses, so a
+/// database of the same name counts unless another port or another machine shows that it differs.
+bool may_use(const DevDatabase& database, const std::filesystem::path& data, const backup::StoreMap& stores);
+
 /// `schema` is empty unless the program chooses its own. FAILED_PRECONDITION unless `skerry dev` has last run the
 /// service on this database, `skerry run` has left no trace, and a server is on this machine. Asks no server. Blocks.
 Result<DevDatabase> find_dev_database(const DevSettings& settings, const std::string& service,

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "platform/backup/data_identity.h"
+#include "platform/backup/store_id.h"
 #include "platform/project/project_file.h"
 #include "skerry/disk/temporary_directory.h"
 
@@ -103,6 +104,40 @@ TEST_F(FindDevDatabase, a_file_in_the_data_of_skerry_run_is_production) {
   EXPECT_TRUE(find().contains("todo.db, chosen,")) << find();
   ASSERT_TRUE(backup::write_identity(folder_.path("live"), {.commands = {"run"}}));
   EXPECT_TRUE(find().starts_with("skerry run has used"));
+}
+
+TEST_F(FindDevDatabase, a_file_elsewhere_that_skerry_run_has_marked_is_production) {
+  const std::string file = folder_.path("todo.db");
+  std::ofstream(file).close();
+  ASSERT_NE(backup::give_store_id(file), "");
+  run_on("", {"dev"}, {{"SKERRY_DATABASE", file}});
+  EXPECT_TRUE(find().starts_with("skerry run has used")) << find();
+}
+
+TEST_F(FindDevDatabase, another_system_may_reach_the_database_by_another_address) {
+  const auto may_be_same = [this](const std::string& ours, const std::string& theirs) {
+    configure(theirs);
+    const backup::StoreMap stores = backup::observe_stores(settings_, {});
+    run_on(ours);
+    return may_use(find_dev_database(settings_, "todo").value(), folder_.path("live"), stores);
+  };
+  EXPECT_TRUE(may_be_same("postgres://127.0.0.1:6000/x", "postgres:///x?host=/run/pg&port=6000"));
+  EXPECT_TRUE(may_be_same("postgres:///x", "postgres://[::1]/x"));
+  EXPECT_TRUE(may_be_same("postgres://localhost/x", "postgres://[::1]:5432/x"));
+  EXPECT_TRUE(may_be_same("mysql://127.0.0.1:6000?database-prefix=a_", "mysql://?database-prefix=a_&socket=/run/db"));
+  EXPECT_TRUE(may_be_same("mysql://127.0.0.1?database-prefix=a_", "mysql://127.0.0.1/a_todo"));
+  EXPECT_FALSE(may_be_same("mysql://127.0.0.1?database-prefix=a_", "mysql://127.0.0.1?database-prefix=b_"));
+  EXPECT_FALSE(may_be_same("postgres://localhost/x", "postgres://localhost/y"));
+  EXPECT_FALSE(may_be_same("postgres://localhost/x", "postgres://localhost:6000/x"));
+  EXPECT_FALSE(may_be_same("postgres://localhost/x", "postgres://db/x"));
+}
+
+TEST_F(FindDevDatabase, another_system_may_reach_the_file_by_a_link) {
+  write("todo.db");
+  std::filesystem::create_hard_link(folder_.path("todo.db"), folder_.path("link.db"));
+  const DevDatabase file{.service = "todo", .file = folder_.path("todo.db")};
+  EXPECT_TRUE(may_use(file, "/live", {{"the database of a", {.name = folder_.path("link.db")}}}));
+  EXPECT_FALSE(may_use(file, "/live", {{"the database of a", {.name = "todo.db"}}}));
 }
 
 TEST_F(FindDevDatabase, the_settings_must_lead_where_the_service_has_last_run) {

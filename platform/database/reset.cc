@@ -53,6 +53,10 @@ constexpr const char* kFindPostgresDependent =
 constexpr const char* kFindMysqlDependent =
     "select concat('a foreign key of ', table_schema, '.', table_name) from information_schema.key_column_usage "
     "where referenced_table_schema = ? and table_schema <> referenced_table_schema limit 1";
+// A stored definition names every table with its database.
+constexpr const char* kFindMysqlView =
+    "select concat('the view ', table_schema, '.', table_name) from information_schema.views "
+    "where table_schema <> ? and locate(?, view_definition) > 0 limit 1";
 
 bool is_skerry_table(const std::string& name) { return name.starts_with("skerry_"); }
 
@@ -90,6 +94,10 @@ class Reset {
   Reset(DevDatabase database, ResetOptions options) : database_(std::move(database)), options_(std::move(options)) {}
 
   Task<> run() {
+    const backup::Path resets = database_.data / backup::kResetsFolder;
+    co_await backup::make_private_folder(resets);
+    Result<disk::DirectoryLock> turn = disk::DirectoryLock::take(resets);
+    if (!turn) co_await std::move(turn).error().annotate("another reset may be running; try again after it");
     co_await check();
     // While this process holds the lock, no system starts.
     const Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(database_.data);
@@ -145,8 +153,12 @@ class Reset {
     const std::vector<std::string> names = co_await tables();
     if (!names.empty() && std::ranges::none_of(names, is_skerry_table))
       co_await refuse_shared("has none of Skerry's tables, so it may belong to another program");
-    const auto dependent = co_await connection_->one<std::string>(
+    auto dependent = co_await connection_->one<std::string>(
         database_.engine == sql::Engine::kMysql ? kFindMysqlDependent : kFindPostgresDependent, database_.schema);
+    if (!dependent && database_.engine == sql::Engine::kMysql) {
+      const std::string prefix = quoted_name(database_.schema, database_.engine) + ".";
+      dependent = co_await connection_->one<std::string>(kFindMysqlView, database_.schema, prefix);
+    }
     if (dependent)
       co_await Error::failed_precondition("{} depends on {}; drop that first", *dependent, database_.text());
     if (const Result<ProcessOptions> dump = dump_command(database_, {}); !dump && options_.keeps_copy)
@@ -208,7 +220,10 @@ class Reset {
     }
     // A damaged file can be reset, too.
     const std::string rows = (co_await count_rows().result()).value_or("all rows");
-    co_await remove_tables();
+    Result<> removed = co_await remove_tables().result();
+    if (!removed && removed.error().code() == Code::kDeadlineExceeded)
+      co_await std::move(removed).error().annotate("the tables are locked; end the transactions of other programs");
+    co_await std::move(removed);
     options_.say(fmt::format("reset {}: removed {}", database_.text(), rows));
     options_.say(options_.keeps_copy ? "the previous data is in " + copy.string() : "no copy was kept");
     if (has_handled_events_) {

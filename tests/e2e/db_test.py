@@ -2,6 +2,7 @@
 """Edits a migration under `skerry dev --watch`, and uses `skerry db`. MySQL runs among the conformance tests."""
 
 import contextlib
+import fcntl
 import os
 import re
 import sqlite3
@@ -104,6 +105,9 @@ class OnSqlite(Loop):
         for _ in range(10):
             self.assertIn("removed no rows", self.shell("skerry db reset notes"))
         self.assertEqual(len(list((dev.data / "resets/notes").iterdir())), 10)
+        with open(dev.data / "resets/LOCK", "r+") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.assertIn("another reset may be running", self.shell("skerry db reset notes", code=1))
 
         with self.system() as restarted:
             self.assertNotIn("warning: the database of", dev.output() + restarted.output())
