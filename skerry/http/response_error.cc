@@ -2,10 +2,11 @@
 #include "skerry/http/response_error.h"
 
 #include <algorithm>
-#include <charconv>
+#include <limits>
 #include <map>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/json.h"
 #include "skerry/http/conditional.h"
 #include "skerry/http/http_error.h"
@@ -95,12 +96,15 @@ namespace internal {
 std::optional<std::chrono::nanoseconds> wanted_pause(const Headers& headers) {
   const std::optional<std::string_view> text = headers.get("retry-after");
   if (!text) return std::nullopt;
-  std::uint32_t seconds = 0;
-  const auto [end, problem] = std::from_chars(text->data(), text->data() + text->size(), seconds);
-  if (problem == std::errc() && end == text->data() + text->size()) return std::chrono::seconds(seconds);
+  // A longer one would overflow.
+  constexpr std::chrono::seconds kLongest{std::numeric_limits<std::uint32_t>::max()};
+  if (!text->empty() && text->find_first_not_of("0123456789") == std::string_view::npos)
+    return std::chrono::seconds(parse_number<std::uint32_t>(*text).value_or(kLongest.count()));
   const std::optional<std::chrono::sys_seconds> date = parse_http_date(*text);
   if (!date) return std::nullopt;
-  return std::max<std::chrono::nanoseconds>(*date - system_now(), std::chrono::nanoseconds::zero());
+  const auto now = system_now();
+  const auto second = std::chrono::floor<std::chrono::seconds>(now);
+  return std::max<std::chrono::nanoseconds>(std::clamp(*date - second, -kLongest, kLongest) - (now - second), {});
 }
 
 }  // namespace internal

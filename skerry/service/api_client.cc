@@ -26,6 +26,7 @@ namespace {
 
 constexpr int kMaxRedirects = 5;
 constexpr std::size_t kMaxQuotedBytes = 300;
+constexpr std::size_t kTelltaleBytes = 8;
 constexpr std::string_view kNotQuoted = "its text is left out, because it holds the key";
 
 bool is_success(int status) { return status >= 200 && status < 300; }
@@ -61,16 +62,27 @@ bool has_dot_segment(std::string_view path) {
   return false;
 }
 
-// The longest run of letters and digits, which no escaping in a URL, in JSON or in HTML changes.
-std::string telltale_of(std::string_view secret) {
-  constexpr std::string_view kPlain = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-  std::string_view longest;
-  for (std::string_view rest = secret; !rest.empty();) {
-    const std::string_view run = rest.substr(0, rest.find_first_not_of(kPlain));
-    if (run.size() > longest.size()) longest = run;
-    rest.remove_prefix(std::min(rest.size(), run.size() + 1));
+// No escaping, case or encoding of a key changes these.
+std::string letters_and_digits(std::string_view text) {
+  std::string plain = lower_case(text);
+  std::erase_if(plain, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); });
+  return plain;
+}
+
+/// The start of the text, unless it has a piece of a secret: servers also quote a key in part.
+std::optional<std::string_view> safe_quote(std::string_view text, const std::vector<std::string>& secrets) {
+  // The quote may end within a key.
+  const std::string_view start = text.substr(0, 2 * kMaxQuotedBytes);
+  const std::string plain = letters_and_digits(start);
+  for (const std::string& secret : secrets) {
+    const std::string wanted = letters_and_digits(secret);
+    if (!secret.empty() && start.contains(secret)) return std::nullopt;
+    const std::size_t size = std::min(wanted.size(), kTelltaleBytes);
+    for (std::size_t at = 0; size > 0 && at + size <= wanted.size(); ++at) {
+      if (plain.contains(std::string_view(wanted).substr(at, size))) return std::nullopt;
+    }
   }
-  return std::string(longest.empty() ? secret : longest);
+  return utf8_prefix(text, kMaxQuotedBytes);
 }
 
 bool keeps_method(std::string_view method, int status) {
@@ -139,7 +151,7 @@ class ApiCaller {
     http::Headers headers = {};
     /// "name=value" for a key in the query.
     std::string key_parameter = {};
-    std::vector<std::string> telltales = {};
+    std::vector<std::string> secrets = {};
     bool may_be_processed = false;
     /// That of the latest attempt.
     std::optional<ApiResponse> response = std::nullopt;
@@ -173,15 +185,18 @@ class ApiCaller {
       }
       text += http::percent_encode(value);
     }
-    if (rest.contains("{}")) return fail(Error::internal("the path has a {{}} without a value"));
-    text += rest;
+    if (!path.is_encoded_ && rest.contains("{}")) return fail(Error::internal("the path has a {{}} without a value"));
+    // Links often have JSON in their query, with bare braces.
+    for (const char c : rest) text += c == '{' || c == '}' ? http::percent_encode({&c, 1}) : std::string(1, c);
     if (text.empty() || text.starts_with('/') || text.starts_with('?')) {
       text = fmt::format("{}://{}{}{}", base_->scheme, base_->authority(), base_->path, text);
     }
     Result<http::Uri> url = http::Uri::parse(text);
     if (!url) return fail(Error::internal("expected an encoded path that starts with '/': {}", url.error().message()));
     if (!is_below_base(*url)) {
-      return fail(Error::invalid_argument("the URL is not below {}, or has a dot segment", base_->to_string()));
+      Error error = Error::invalid_argument("the URL is not below {}, or has a dot segment", base_->to_string());
+      // A value may be the end user's, but a link is the API's.
+      return fail(path.is_encoded_ ? std::move(error).as_server_fault() : std::move(error));
     }
     return url;
   }
@@ -195,7 +210,7 @@ class ApiCaller {
       if (mock_) return {};
       return fail(Error::failed_precondition("the key is empty; set it in the service's configuration"));
     }
-    prepared.telltales.push_back(telltale_of(secret));
+    prepared.secrets.push_back(secret);
     if (key.place_ == ApiKey::Place::kQuery) {
       prepared.key_parameter = encode_fields({{key.name_, secret}});
       return {};
@@ -216,7 +231,7 @@ class ApiCaller {
     if (!added) return added;
     for (const std::string& name : {std::string("authorization"), options_.key ? options_.key->name_ : ""}) {
       for (const std::string_view value : headers.get_all(name)) {
-        prepared.telltales.push_back(telltale_of(value.substr(value.find(' ') + 1)));
+        prepared.secrets.emplace_back(value.substr(value.find(' ') + 1));
       }
     }
     return {};
@@ -318,9 +333,7 @@ class ApiCaller {
     if (body) response.body_ = *std::move(body);
     response.call_ = prepared->name;
     response.authority_ = base_->authority();
-    response.quotes_key_ = std::ranges::any_of(prepared->telltales, [&](const std::string& telltale) {
-      return !telltale.empty() && response.body_.contains(telltale);
-    });
+    response.secrets_ = prepared->secrets;
     co_return std::move(response);
   }
 
@@ -350,13 +363,14 @@ ApiBody ApiBody::raw(std::string content_type, std::string bytes) {
 Result<> ApiResponse::check() const {
   if (is_success(status)) return {};
   std::string message = fmt::format("{}: the API returned {} {}", call_, status, http::reason_phrase(status));
+  const std::optional<std::string_view> quote = safe_quote(body_, secrets_);
   if (status < 400) {
     message += "; only a few redirects are followed, which stay below the base URL and keep the method";
-  } else if (quotes_key_) {
+  } else if (!quote) {
     message.append("; ").append(kNotQuoted);
   } else if (status != 401 && !body_.empty() && !body_.starts_with('<')) {
     // A 401 often quotes a part of the key, and the first lines of an HTML page are not informative.
-    message.append(": ").append(utf8_prefix(body_, kMaxQuotedBytes));
+    message.append(": ").append(*quote);
   }
   Error error = http::with_status(Error(http::code_of_status(status), std::move(message)), status);
   if (const auto pause = http::internal::wanted_pause(headers)) error = retry_after(*pause, std::move(error));
@@ -365,7 +379,7 @@ Result<> ApiResponse::check() const {
 
 Error ApiResponse::unfit(const Error& error) const {
   std::string problem = fmt::format("the JSON response does not match the expected type: {}",
-                                    quotes_key_ ? kNotQuoted : utf8_prefix(error.message(), kMaxQuotedBytes));
+                                    safe_quote(error.message(), secrets_).value_or(kNotQuoted));
   if (const std::string type = http::media_type_of(headers); body_.empty()) {
     problem = fmt::format("expected JSON, got {} without a body", status);
   } else if (!http::is_json(type)) {

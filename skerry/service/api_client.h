@@ -126,6 +126,7 @@ class ApiPath {
   static ApiPath encoded(std::string text) {
     ApiPath path("");
     path.text_ = std::move(text);
+    path.is_encoded_ = true;
     return path;
   }
 
@@ -144,6 +145,7 @@ class ApiPath {
 
   std::string text_;
   std::vector<std::string> values_;
+  bool is_encoded_ = false;
 };
 
 /// The body of a request. The default is none.
@@ -209,7 +211,8 @@ class ApiResponse : public http::ResponseHead {
   /// Such as "pay: GET /v1/charges".
   std::string call_;
   std::string authority_;
-  bool quotes_key_ = false;
+  /// What an error must not quote.
+  std::vector<std::string> secrets_;
 };
 
 /// A thread-safe handle: copies share the connections, the retry budget and the circuit breaker. Do not call it after

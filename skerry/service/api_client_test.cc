@@ -239,6 +239,24 @@ TEST_F(Api, presents_each_kind_of_key) {
   EXPECT_EQ(sent(ApiKey::query("key", "k&3")).line, "GET /v1/c?a=1&key=k%263");
   EXPECT_TRUE(run(api->get(ApiPath::encoded(partner.url() + "/v1/c?key=old&keys=2"))));
   EXPECT_EQ(partner.last().line, "GET /v1/c?keys=2&key=k%263");
+  EXPECT_TRUE(run(api->get(ApiPath::encoded("/c?after={}"))));
+  EXPECT_EQ(partner.last().line, "GET /v1/c?after=%7B%7D&key=k%263");
+}
+
+TEST_F(Api, a_link_to_elsewhere_is_not_the_end_users_fault) {
+  start({});
+  const auto followed = run(api->get(ApiPath::encoded("http://elsewhere.example/next")));
+  ASSERT_FALSE(followed);
+  EXPECT_EQ(http::error_response(followed.error()).status, 500);
+}
+
+TEST_F(Api, a_pause_beyond_all_limits_ends_the_call) {
+  start({});
+  for (const char* pause : {"4294967296", "99999999999999999999999", "Fri, 31 Dec 9999 23:59:59 GMT"}) {
+    partner.answer(503, "", {{"retry-after", pause}});
+    EXPECT_FALSE(run(api->get("/c")));
+    EXPECT_EQ(partner.seen().size(), 1U) << pause;
+  }
 }
 
 TEST_F(Api, key_follows_the_configuration) {
@@ -359,6 +377,8 @@ TEST_F(Api, key_is_in_no_log_or_span_even_if_the_partner_quotes_it) {
     call(403, R"(bad key sk\/Secret4711+x)");
     call(400, partner.last().line + " " + partner.last().header("authorization"));
     call(400, std::string(294, '-') + kKeyCore);
+    call(403, "bad key sk/Secret47...");
+    call(403, "bad key sk/secret4711+x");
     call(401, "the key that starts with Secret is not valid");
     call(200, R"({"cents":"sk/Secret4711+x"})");
     call(302, "", {{"location", "/login?key=Secret4711"}});
@@ -377,6 +397,7 @@ TEST_F(Api, key_is_in_no_log_or_span_even_if_the_partner_quotes_it) {
     EXPECT_TRUE(has(logged, "403 Forbidden; its text is left out"));
     EXPECT_TRUE(has(logged, "returned 302"));
     EXPECT_FALSE(has(logged + spans, "Secret"));
+    EXPECT_FALSE(has(logged + spans, "secret4711"));
     EXPECT_FALSE(has(logged + spans, kBasic));
   }
 }
