@@ -89,7 +89,8 @@ void check_site(TestService& service, const SqlSite& site, SqlReport& report) {
   if (types.empty()) return add(report.gaps, site.obstacle.empty() ? "this call is not compiled" : site.obstacle);
   ++report.checked;
   for (const auto describe : types) {
-    const sql::internal::TypedStatement statement = describe(site.sql);
+    sql::internal::TypedStatement statement = describe(site.sql);
+    statement.key_column = site.key_column;
     if (!statement.arguments)
       add(report.gaps, "the arguments have names or are in a list, so only the rest is checked");
     const auto mistakes =
@@ -133,6 +134,7 @@ SqlReport check_sql(std::string name, const std::function<void(Service&)>& set_u
     if (database.url != scratch->url()) refuse_check("the service replaces the URL of its database; use --database");
     app.database();
   };
+  options.apis.try_emplace("*", []() -> Task<> { co_await Error::unavailable("check_sql calls no outside API"); });
   TestService service(std::move(name), set_up_on_scratch, std::move(options));
   for (const SqlSite* site : noted_sql().sites) check_site(service, *site, report);
 

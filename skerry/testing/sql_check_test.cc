@@ -41,7 +41,7 @@ TEST(SqlCheck, names_each_mistake_and_each_gap_by_its_line) {
       check_sql("pets", set_up_planted_sql, {.arguments = {"--database", given.url.empty() ? given.path : given.url}});
   expect_as_planted(report.mistakes, "// mistake: ");
   expect_as_planted(report.gaps, "// gap: ");
-  EXPECT_EQ(report.checked, 19U);
+  EXPECT_EQ(report.checked, 24U);
   EXPECT_FALSE(report.passed());
 
   const Result<> looked = Runtime({.workers = 1}).run([&]() -> Task<> {

@@ -106,10 +106,12 @@ TestService::TestService(std::string name, const std::function<void(Service&)>& 
   skerry::internal::Embedding embedding{std::move(options.arguments), std::move(options.environment), keep_failure};
   embedding.on_memory_queues = [&state](const auto& ask) { state.announce([&] { state.queues_idle_time = ask; }); };
   for (const auto& [api, mock] : options.apis) state.undeclared_apis.insert(api);
+  state.undeclared_apis.erase("*");
   embedding.mock_of_api = [&state, mocks = std::move(options.apis)](const std::string& api) -> http::Handler {
-    if (!mocks.contains(api)) return nullptr;
+    const auto mock = mocks.find(mocks.contains(api) ? api : "*");
+    if (mock == mocks.end()) return nullptr;
     state.announce([&] { state.undeclared_apis.erase(api); });
-    return std::bind_front(call_mock, http::RouteHandler(mocks.at(api)).take());
+    return std::bind_front(call_mock, http::RouteHandler(mock->second).take());
   };
   state.app = std::make_unique<Service>(std::move(name), std::move(embedding));
   state.app->telemetry().spans().open();

@@ -42,7 +42,8 @@ struct TestServiceOptions {
   /// Sets the clock before the service starts, in RFC 3339: "2030-01-07T06:00:00+08:00". See advance_clock().
   std::string start_time = {};
   /// Replaces the server of each named ApiClient (skerry/service/api_client.h) by a handler, which may be called
-  /// concurrently and cannot stream its response. The client then needs neither a URL nor a key.
+  /// concurrently and cannot stream its response. The client then needs neither a URL nor a key. The name "*" stands
+  /// for all other clients.
   std::map<std::string, http::RouteHandler> apis = {};
 };
 

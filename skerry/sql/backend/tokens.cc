@@ -201,6 +201,13 @@ bool starts_with_keyword(std::string_view sql, Engine engine, std::string_view k
   return false;
 }
 
+std::string_view inserted_table(std::span<const Token> tokens) {
+  const auto into = std::ranges::find_if(tokens, [](const Token& token) { return token.is({"INTO"}); });
+  if (tokens.end() - into < 2) return {};
+  const Token& last = tokens.end() - into > 3 && into[2].text == "." ? into[3] : into[1];
+  return {into[1].text.begin(), last.text.end()};
+}
+
 void Rewriter::replace(const Token& token, std::string_view replacement) {
   const auto offset = static_cast<std::size_t>(token.text.data() - rest_.data());
   done_.append(rest_.substr(0, offset)).append(replacement);

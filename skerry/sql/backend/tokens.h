@@ -43,6 +43,9 @@ bool is_space_or_comment(std::string_view text, Engine engine);
 /// Whether the first token is this keyword, in upper case. It does not read the rest.
 bool starts_with_keyword(std::string_view sql, Engine engine, std::string_view keyword);
 
+/// The name behind the first INTO, as it is written, with its schema. Empty if there is none.
+std::string_view inserted_table(std::span<const Token> tokens);
+
 /// Copies a text with some of its tokens replaced.
 class Rewriter {
  public:

@@ -46,7 +46,8 @@ SampleType type_of_sample(const Value& sample) {
     case ArgumentType::Kind::kPlain:
       break;
   }
-  if (std::holds_alternative<std::int64_t>(sample)) return {"an integer", {kInteger, kReal, kNumeric}};
+  if (const auto* integer = std::get_if<std::int64_t>(&sample))
+    return {"an integer", {kInteger, kReal, kNumeric, *integer == kUnsignedSample ? kText : kInteger}};
   if (std::holds_alternative<double>(sample)) return {"a floating-point number", {kInteger, kReal, kNumeric}};
   if (std::holds_alternative<Blob>(sample)) return {"a Blob", {kBytes}};
   if (std::holds_alternative<std::string>(sample)) return {"text", {kNumeric, kText, kBytes, kUuid, kMoment, kSpan}};
@@ -139,6 +140,22 @@ void check_columns(const std::vector<ReadColumn>& wanted, const StatementShape& 
   }
 }
 
+Task<std::optional<std::string>> key_mistake(Database* database, std::string sql, std::string column) {
+  const std::vector<Token> tokens = tokenize(sql, database->engine());
+  const std::string table(inserted_table(tokens));
+  if (table.empty() || std::ranges::any_of(tokens, [](const Token& token) { return token.is({"RETURNING"}); }))
+    co_return "insert_returning() needs an INSERT INTO without RETURNING";
+  const Call select{fmt::format("select {} from {}", column, table)};
+  const Result<StatementShape> key = (co_await try_to_prepare(database, select)).shape;
+  if (!key) co_return key.error().message();
+  if (const auto problem = misfit(std::int64_t{0}, key->front())) co_return "the key is " + *problem;
+  if (database->engine() != Engine::kMysql) co_return std::nullopt;
+  const std::vector<Row> generated = co_await database->query(
+      fmt::format("show columns from {} where field = '{}' and extra like '%auto_increment%'", table, column));
+  if (generated.empty()) co_return fmt::format("the key {} is not AUTO_INCREMENT", column);
+  co_return std::nullopt;
+}
+
 }  // namespace
 
 Task<std::vector<std::string>> check_statement(Database* database, TypedStatement statement) {
@@ -147,6 +164,10 @@ Task<std::vector<std::string>> check_statement(Database* database, TypedStatemen
   Call call{statement.sql, samples};
   if (!statement.arguments) pass_nulls(engine, call);
   if (const Result<> bound = bind_call(engine, call); !bound) co_return std::vector{bound.error().message()};
+  if (!statement.key_column.empty()) {
+    const std::optional<std::string> mistake = co_await key_mistake(database, statement.sql, statement.key_column);
+    if (mistake) co_return std::vector{*mistake};
+  }
   const Result<StatementShape> shape = (co_await try_to_prepare(database, call)).shape;
   if (!shape) co_return std::vector{shape.error().message()};
 

@@ -30,7 +30,12 @@ struct TypedStatement {
   /// Empty if the types do not show them, as with named().
   std::optional<std::vector<Value>> arguments = std::nullopt;
   std::vector<ReadColumn> columns = {};
+  /// That of insert_returning().
+  std::string key_column = {};
 };
+
+/// Stands for std::uint64_t, whose large values SQLite keeps in a text column.
+inline constexpr std::int64_t kUnsignedSample = 64;
 
 /// Returns a sentence for each mistake. Fails only if the database cannot be asked.
 Task<std::vector<std::string>> check_statement(Database* database, TypedStatement statement);
@@ -41,6 +46,8 @@ Value sample_of() {
     return sample_of<typename T::value_type>();
   } else if constexpr (IsList<T> || (skerry::internal::kIsSet<T> && !HasCodec<T>)) {
     return format_list({sample_of<typename T::value_type>()}, kTextKind<typename T::value_type>);
+  } else if constexpr (std::same_as<T, std::uint64_t>) {
+    return kUnsignedSample;
   } else if constexpr (std::same_as<T, Decimal>) {
     return to_parameter(Decimal{"1.5"});
   } else if constexpr (HasCodec<T> && argument_type<T>().kind == ArgumentType::Kind::kPlain) {

@@ -20,6 +20,8 @@ struct SqlSite {
   std::string_view sql;
   /// Why it cannot be checked. Empty if it can.
   std::string_view obstacle;
+  /// That of insert_returning(), if it is a literal.
+  std::string_view key_column;
 };
 
 /// Both are for the start of the program. A site in a template may get several types.

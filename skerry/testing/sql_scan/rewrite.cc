@@ -95,12 +95,22 @@ bool looks_like_sql(std::string_view literal) {
   });
 }
 
+/// What is passed to `sql::Query(...)` if that is the whole expression, and otherwise the expression.
+Tokens inside_query(Tokens expression) {
+  Tokens rest = expression;
+  while (starts_with(rest, {":", "skerry", "sql"})) rest = rest.subspan(1);
+  if (!starts_with(rest, {"Query"}) || !starts_with(rest.subspan(1), {"(", "{"})) return expression;
+  rest = rest.subspan(2);
+  return count_until(rest, {")", "}"}) + 1 == rest.size() ? rest.first(rest.size() - 1) : expression;
+}
+
 struct SqlCall {
   const SourceToken* name = nullptr;
   std::string row_type;
   /// The statement and its arguments.
   Tokens passed;
   std::string literal = "\"\"";
+  std::string key_column = "\"\"";
   std::string_view obstacle;
 };
 
@@ -121,11 +131,15 @@ std::optional<SqlCall> call_at(Tokens file, std::size_t at) {
   }
   if (!starts_with(rest, {"("})) return std::nullopt;
   call.passed = rest.subspan(1, count_until(rest.subspan(1), {")"}));
-  if (name == "insert_returning")
-    call.passed = call.passed.subspan(std::min(count_until(call.passed, {","}) + 1, call.passed.size()));
+  if (name == "insert_returning") {
+    const std::size_t count = count_until(call.passed, {","});
+    call.key_column = literal_of(call.passed.first(count)).value_or(call.key_column);
+    call.passed = call.passed.subspan(std::min(count + 1, call.passed.size()));
+  }
+  if (name == "stream") call.passed = call.passed.first(count_until(call.passed, {","}));
+  call.passed = inside_query(call.passed);
   if (call.passed.empty()) return std::nullopt;
   const Tokens statement = call.passed.first(count_until(call.passed, {","}));
-  if (name == "stream") call.passed = statement;
   const auto literal = statement.size() == 1 && statement[0].kind == SourceToken::Kind::kWord
                            ? constant_of(file, statement[0].text)
                            : literal_of(statement);
@@ -165,8 +179,8 @@ std::string with_noted_sql(std::string_view path, std::string_view source, bool 
     if (!call) continue;
     if (!is_compiled && call->obstacle.empty()) call->obstacle = "the call is not in one of the SOURCES";
     const auto line = std::count(source.data(), call->name->text.data(), '\n') + 1;
-    sites += fmt::format("constexpr ::skerry::testing::internal::SqlSite site_{}{{{}, {}, {}, \"{}\"}};\n", at, file,
-                         line, call->literal, call->obstacle);
+    sites += fmt::format("constexpr ::skerry::testing::internal::SqlSite site_{}{{{}, {}, {}, \"{}\", {}}};\n", at,
+                         file, line, call->literal, call->obstacle, call->key_column);
     list += fmt::format("&site_{},", at);
     if (!call->obstacle.empty()) continue;
     insertions[call->passed.front().text.data()] +=

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "skerry/base/model.h"
+#include "skerry/service/api_client.h"
 #include "skerry/service/service.h"
 #include "skerry/sql/database.h"
 
@@ -39,7 +40,8 @@ Task<> forget(sql::Executor* db, Id id) {
 
 Task<> right(sql::Database* db, Owner owner, Pet pet) {
   co_await db->execute(kRename, owner.name, owner.id);
-  co_await db->insert_returning("id", "insert into owners (name) values (?)", "Ann");
+  co_await db->insert_returning("id", "insert into visits (note) values (?)", "Ann");
+  co_await db->one<std::uint64_t>("select note from visits where note = ?", std::uint64_t{1});
   co_await db->execute("insert into pets values (?, ?, ?, ?, ?)", pet.id, pet.species, pet.born, nullptr, Decimal{"1"});
   co_await db->query<Pet>(R"(select p.*, o.name as owner_name from pets p left join owners o on o.id = p.owner_id
                              where o.id in (?) and p.fee * 2 > ? limit ?)",
@@ -62,6 +64,11 @@ Task<> wrong(sql::Database* db, Owner owner, Pet pet) {
   co_await db->one<int>("select * from owners");                 // mistake: expected one column, got 2
   co_await db->one<int>("delete from owners");                   // mistake: returns no rows
   co_await forget(db, pet.id);
+  co_await db->insert_returning("idd", "insert into visits (note) values ('')");   // mistake: idd
+  co_await db->insert_returning("note", "insert into visits (note) values ('')");  // mistake: the key is an integer
+  co_await db->insert_returning("id", "insert into visits (note) values ('') returning id");  // mistake: without
+  const auto ignore = [](Owner) -> Task<> { co_return; };
+  co_await db->stream<Owner>(sql::Query("select * from owners where idd > ?", 0), ignore);  // mistake: idd
 }
 
 Task<> beyond_the_check(sql::Database* db, Owner owner, std::string text) {
@@ -75,7 +82,9 @@ Task<> beyond_the_check(sql::Database* db, Owner owner, std::string text) {
 void set_up_planted_sql(Service& app) {
   sql::Database& db = app.database({"create table owners (id bigint primary key, name text)",
                                     "create table pets (id char(36), species text, born timestamp, owner_id bigint, "
-                                    "fee numeric(9, 2))"});
+                                    "fee numeric(9, 2))",
+                                    "create table visits (id serial primary key, note text)"});
+  const ApiClient vet(app, "vet", {.url = "https://vet.example", .key = ApiKey::bearer("")});
   app.post("/", [&db]() -> Task<> {
     co_await planted_sql::right(&db, {}, {});
     co_await planted_sql::wrong(&db, {}, {});
