@@ -27,6 +27,13 @@ bool writes_without_rows(std::string_view sql, Engine engine) {
          (verb->is_write() || verb->is({"REPLACE", "TRUNCATE", "CREATE", "ALTER", "DROP", "DO"}));
 }
 
+/// Whether it has ON DUPLICATE KEY UPDATE, other than with a lone `a = a`, which stands for DO NOTHING.
+bool updates_duplicate(const std::vector<internal::Token>& tokens) {
+  const auto key = std::ranges::adjacent_find(
+      tokens, [](const internal::Token& a, const internal::Token& b) { return a.is({"KEY"}) && b.is({"UPDATE"}); });
+  return key != tokens.end() && (tokens.end() - key != 5 || key[2].text != key[4].text);
+}
+
 }  // namespace
 
 Task<std::int64_t> internal::changes_of(Task<Answer> answer) {
@@ -85,16 +92,20 @@ Task<std::optional<std::int64_t>> Executor::fetch_key(std::string column, intern
                               call.sql)
         .as_server_fault();
   }
+  // MySQL reports the key of a row that an upsert finds only if it is told to.
+  const bool updates = engine_ == Engine::kMysql && updates_duplicate(tokens);
+  const std::string key = fmt::format("{}.{}", internal::inserted_table(tokens), column);
+  const std::string_view last = tokens.back().text;
+  call.sql.resize(static_cast<std::size_t>(last.data() + last.size() - call.sql.data()));
+  if (updates) call.sql += fmt::format(", {0} = last_insert_id({0})", key);
   if (engine_ != Engine::kMysql) {
-    const std::string_view last = tokens.back().text;
-    call.sql.resize(static_cast<std::size_t>(last.data() + last.size() - call.sql.data()));
     call.sql += " returning " + column;
     const std::vector<Row> rows = co_await fetch(std::move(call), &check_all<std::int64_t>);
     if (rows.empty()) co_return std::nullopt;
     co_return co_await rows.front().as<std::int64_t>();
   }
   const internal::Answer answer = co_await write(std::move(call));
-  if (answer.changes == 0) co_return std::nullopt;
+  if (answer.changes == 0 && (!updates || answer.generated_key == 0)) co_return std::nullopt;
   if (answer.generated_key == 0 || !std::in_range<std::int64_t>(answer.generated_key)) {
     co_return Error::internal("the insert has run, but MySQL reported no key from 1 to 2^63; is {} AUTO_INCREMENT?",
                               column)

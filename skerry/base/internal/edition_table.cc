@@ -43,6 +43,8 @@ constexpr Change kChanges[] = {
     {k2027, kService, "sql.unwritten_migrations",
      "Under `skerry dev --watch`, the newest migration files are not recorded as applied while they have no "
      "statement."},
+    {k2027, kService, "sql.interval_style",
+     "PostgreSQL sends intervals in its default style, whatever the server's `IntervalStyle`."},
     {k2027, kService, "sql.small_pools",
      "A pool starts with up to two connections, and grows when calls keep waiting. It closes the further ones after 10 "
      "s without use."},

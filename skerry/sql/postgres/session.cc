@@ -139,6 +139,9 @@ Task<> Session::configure(DatabaseOptions options) {
   if (!options.postgres.time_zone.empty()) add("select set_config('timezone', ?, false)", zone);
   const char* date_style = libpq().PQparameterStatus(handle_, "DateStyle");
   if (date_style == nullptr || !std::string_view(date_style).starts_with("ISO")) add("set datestyle = iso");
+  const char* interval_style = libpq().PQparameterStatus(handle_, "IntervalStyle");
+  if (interval_style != nullptr && std::string_view(interval_style) != "postgres" && edition::has("sql.interval_style"))
+    add("set intervalstyle = postgres");
   co_await exchange(options.postgres.connect_timeout);
   has_local_zone_ = options.postgres.time_zone.empty() && !is_utc(libpq().PQparameterStatus(handle_, "TimeZone"));
   // A pooler announces a process ID of its own making.

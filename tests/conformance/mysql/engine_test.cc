@@ -8,6 +8,7 @@
 #include "skerry/base/time_types.h"
 #include "skerry/sql/patch.h"
 #include "skerry/sql/testing/marks.h"
+#include "skerry/sql/upsert.h"
 
 namespace skerry::sql {
 namespace {
@@ -212,6 +213,9 @@ TEST_F(Mysql, the_sample_of_the_guide_runs) {
         [](sql::Transaction& tx) { return tx.insert_returning("id", "insert into tags (name) values ('a'), ('b')"); });
     EXPECT_EQ(id, 2);
     EXPECT_EQ(co_await db.insert_returning("id", "insert ignore into tags (name) values ('a')"), std::nullopt);
+    const std::string insert = "insert into tags (name) values ('a') on conflict (name) do ";
+    EXPECT_EQ(co_await db.insert_returning("id", sql::upsert(db, insert + "update set name = excluded.name")), 2);
+    EXPECT_EQ(co_await db.insert_returning("id", sql::upsert(db, insert + "nothing")), std::nullopt);
     co_await db.execute("create table plain (id int)");
     const auto without = co_await db.insert_returning("id", "insert into plain values (5)").result();
     EXPECT_TRUE(!without && without.error().message().contains("AUTO_INCREMENT"));

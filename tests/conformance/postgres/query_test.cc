@@ -363,6 +363,22 @@ TEST_F(Postgres, exchanges_typed_values_with_psql_whatever_the_server_settings) 
             R"(2024-02-29 00:00:00.001+00|2024-02-29|-infinity|{{1,2},{3,4}}|{t,f}|{"\\x005cff"}|-Infinity)");
 }
 
+TEST_F(Postgres, the_edition_reads_intervals_whatever_the_servers_style) {
+  const edition::Scoped edition;
+  Database& db = open({.url = url_ + "?options=-cintervalstyle%3Dsql_standard"});
+  EXPECT_TRUE(await(db.one<Interval>("select interval '14 months -3 days'")) == (Interval{14, -3, {}}));
+}
+
+TEST_P(CommonSql, a_column_for_large_unsigned_numbers_compares_them_by_value) {
+  Database& db = open(options());
+  await(db.execute(
+      fmt::format("create table x (n {})", GetParam() == "sqlite" ? "text collate decimal" : "numeric(20)")));
+  const std::uint64_t top = std::numeric_limits<std::uint64_t>::max();
+  await(db.execute("insert into x values (?), (?), (?)", top, std::uint64_t{9}, std::uint64_t{20}));
+  EXPECT_EQ(await(db.query<std::uint64_t>("select n from x where n > ? order by n", std::uint64_t{10})),
+            (std::vector<std::uint64_t>{20, top}));
+}
+
 TEST_P(CommonSql, an_insert_returns_the_key_of_its_first_row) {
   Database& db = open(options());
   await(db.execute(fmt::format("create table tags (id {} primary key, name text unique)",
