@@ -170,14 +170,21 @@ Result<std::string> read_string(const JsonPlace& place) {
 
 Result<std::string> read_decimal_text(const JsonPlace& place) {
   const dom::element value = element_of(place.value);
-  if (value.is_string() || (!place.takes_number && !edition::has("mapping.decimal_values"))) return read_string(place);
-  if (!value.is_number()) return fail(mismatch(place, "a decimal number"));
-  if (value.type() != dom::element_type::DOUBLE) return shown(document_of(value));
+  // Python and Java write a small number's string with an exponent.
+  std::string_view given;
+  const bool has_exponent =
+      !value.get(given) && given.find_first_of("eE") != std::string_view::npos && split_decimal(given);
+  if ((value.is_string() && !has_exponent) || (!place.takes_number && !edition::has("mapping.decimal_values")))
+    return read_string(place);
+  if (!has_exponent && !value.is_number()) return fail(mismatch(place, "a decimal number"));
+  if (!has_exponent && value.type() != dom::element_type::DOUBLE) return shown(document_of(value));
   const JsonPlace* root = &place;
   while (root->parent != nullptr) root = root->parent;
-  const bool is_exact = root->numbers != nullptr;
-  const std::string text =
-      is_exact ? std::string(root->numbers->of(place.value)) : fmt::format("{}", value.get_double().value_unsafe());
+  const bool is_exact = has_exponent || root->numbers != nullptr;
+  std::string text(given);
+  if (!has_exponent)
+    text =
+        is_exact ? std::string(root->numbers->of(place.value)) : fmt::format("{}", value.get_double().value_unsafe());
   const std::optional<DecimalParts> parts = split_decimal(text);
   if (!parts || parts->whole_digits() + parts->written_places > std::ssize(text) + kMaxAddedZeros)
     return fail(invalid_at(place, fmt::format("expected an exponent from -{0} to {0}", kMaxAddedZeros)));

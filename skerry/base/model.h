@@ -99,6 +99,30 @@ template <skerry::internal::OwnValueType T>
   requires(skerry::internal::HasValueText<T> && !requires(const T& value) { format_as(value); })
 struct fmt::formatter<T, char> : fmt::formatter<fmt::string_view> {
   auto format(const T& value, fmt::format_context& context) const {
+    if constexpr (kIsDecimal) {
+      if (places_ >= 0) return fmt::formatter<fmt::string_view>::format(value.rounded(places_).text, context);
+    }
     return fmt::formatter<fmt::string_view>::format(skerry::value_text(value), context);
   }
+
+  /// For a Decimal, {:.2} and {:.2f} round to two places. A string's precision would cut off digits.
+  constexpr auto parse(fmt::format_parse_context& context) {
+    std::string_view spec(context.begin(), context.end());
+    spec = spec.substr(0, spec.find('}'));
+    // A point before the alignment is the fill.
+    const std::size_t point = spec.find('.', spec.find_first_of("<>^") + 1);
+    if (!kIsDecimal || point == std::string_view::npos) return fmt::formatter<fmt::string_view>::parse(context);
+    const std::string_view digits = spec.substr(point + 1, spec.size() - point - (spec.ends_with('f') ? 2 : 1));
+    if (digits.empty() || digits.size() > 3 || digits.find_first_not_of("0123456789") != std::string_view::npos)
+      throw fmt::format_error("write the places of a Decimal as in {:.2f}, or call rounded()");
+    places_ = 0;
+    for (const char digit : digits) places_ = (places_ * 10) + (digit - '0');
+    fmt::format_parse_context layout(fmt::string_view(spec.data(), point));
+    fmt::formatter<fmt::string_view>::parse(layout);
+    return context.begin() + spec.size();
+  }
+
+ private:
+  static constexpr bool kIsDecimal = std::same_as<T, skerry::Decimal>;
+  int places_ = -1;
 };

@@ -106,6 +106,8 @@ TEST(Model, value_types_can_be_formatted_and_hashed) {
   const Uuid id = *Uuid::parse("0193f0a1-0000-7000-8000-00000000000a");
   EXPECT_EQ(Error::not_found("no todo {}", id).message(), "no todo 0193f0a1-0000-7000-8000-00000000000a");
   EXPECT_EQ(fmt::format("{:>6} {}", Decimal{"19.90"}, Blob{"\xff"}), " 19.90 /w==");
+  EXPECT_EQ(fmt::format("{0:.2} {0:.>9.1f} {0:.0f} {0:.<9}", Decimal{"1234.567"}), "1234.57 ...1234.6 1235 1234.567.");
+  EXPECT_THROW((void)fmt::format(fmt::runtime("{:.{}}"), Decimal{"1"}, 2), fmt::format_error);
   EXPECT_EQ(value_text(Timestamp(1500ms)), "1970-01-01T00:00:01.500000Z");
   EXPECT_EQ(value_text(Sku{"1"}) + value_text(90s), "SKU-190s");
   EXPECT_EQ((std::unordered_set{id, Uuid(), id}).size(), 2U);

@@ -4,7 +4,9 @@
 #include <algorithm>
 
 #include "skerry/base/internal/error_list.h"
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/http/conditional.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/media_type.h"
@@ -59,6 +61,8 @@ Parameters header_parameters(const Headers& headers, std::span<const ParameterFi
       if (name == wanted) joined = joined ? fmt::format("{}, {}", *joined, value) : std::string(value);
     }
     if (!joined) continue;
+    if (const auto date = field.is_text && !field.may_be_empty ? parse_http_date(*joined) : std::nullopt)
+      joined = format_rfc3339<std::chrono::seconds>(*date);
     if (!field.is_list) parameters.emplace_back(field.name, *joined);
     for (std::string_view rest = *joined; field.is_list && !rest.empty();) {
       const std::string_view element = trim(take_until(rest, ','));

@@ -184,6 +184,18 @@ TEST(Typed, binds_headers_and_names_them_in_an_error) {
       << refusal;
 }
 
+struct Conditional {
+  std::optional<std::chrono::sys_seconds> ifModifiedSince;  // NOLINT(readability-identifier-naming): as a JSON key
+};
+BOOST_DESCRIBE_STRUCT(Conditional, (), (ifModifiedSince))
+
+TEST(Typed, binds_a_header_with_a_date_to_a_key_in_camel_case) {
+  Routes routes;
+  routes.get("/", [](FromHeaders<Conditional> headers) -> Task<Conditional> { co_return *headers; });
+  const Response response = send_request(routes, "GET", "/", {{"If-Modified-Since", "Sun, 06 Nov 1994 08:49:37 GMT"}});
+  EXPECT_TRUE(response.body.bytes().contains("1994-11-06T08:49:37")) << response.body.bytes();
+}
+
 struct Signup {
   std::vector<int> v;
   std::optional<bool> news;

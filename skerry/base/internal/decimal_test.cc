@@ -134,6 +134,7 @@ TEST(Decimal, reads_json_numbers_as_they_were_written) {
   const std::string among_others = again<Keyed<"p", Decimal>>(R"({"1\\":"2\"3.5","n":[4.5,{"-6":true}],"p":7.50})");
   EXPECT_EQ(among_others, R"({"p":"7.50"})");
   EXPECT_EQ(again<Prices>("[true]"), "[0]: expected a decimal number, got true");
+  EXPECT_EQ(again<Prices>(R"(["1E-8", "0E-2"])"), R"(["0.00000001","0.00"])");
   EXPECT_EQ(again<Prices>("[1e-9000]"), "[0]: expected an exponent from -100 to 100");
 }
 

@@ -22,7 +22,8 @@ constexpr Change kChanges[] = {
      "panic in JSON, because it could not be read back. So is NaN or infinity in JSON that is stored or published. "
      "Reading a `Decimal` from a column whose text is no number fails."},
     {k2027, kService, "mapping.decimal_values",
-     "A `Decimal` is also read from a JSON number, and `==` compares values, so that 19.9 equals 19.90."},
+     "A `Decimal` is also read from a JSON number or with an exponent, and `==` compares values, so that 19.9 equals "
+     "19.90."},
     {k2027, kService, "mapping.short_floats", "The `float` 0.1 is written as 0.1 instead of 0.10000000149011612."},
     {k2027, kService, "mapping.invalid_utf8",
      "`to_json` replaces invalid UTF-8 with U+FFFD, and a strict SQLite database refuses to store it."},

@@ -51,9 +51,14 @@ void RouteSignature::require_value(std::type_index type) {
 }
 
 std::string header_name(std::string_view key) {
-  std::string name = lower_case(key);
-  std::ranges::replace(name, '_', '-');
-  return name;
+  const bool may_be_camel_case = key.find_first_of("-_") == std::string_view::npos;
+  std::string name;
+  for (const char c : key) {
+    const bool follows_word = !name.empty() && (name.back() < 'A' || name.back() > 'Z');
+    if (may_be_camel_case && c >= 'A' && c <= 'Z' && follows_word) name += '-';
+    name += c == '_' ? '-' : c;
+  }
+  return lower_case(name);
 }
 
 Middleware with_description(Middleware middleware, DescribeRoute describe) {
