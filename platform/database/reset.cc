@@ -97,7 +97,8 @@ class Reset {
     const backup::Path resets = database_.data / backup::kResetsFolder;
     co_await backup::make_private_folder(resets);
     Result<disk::DirectoryLock> turn = disk::DirectoryLock::take(resets);
-    if (!turn) co_await std::move(turn).error().annotate("another reset may be running; try again after it");
+    if (!turn && turn.error().code() != Code::kFailedPrecondition) co_await std::move(turn).error();
+    if (!turn) co_await Error::failed_precondition("another reset is running; try again after it");
     co_await check();
     // While this process holds the lock, no system starts.
     const Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(database_.data);

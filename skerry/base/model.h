@@ -114,7 +114,7 @@ struct fmt::formatter<T, char> : fmt::formatter<fmt::string_view> {
     if (!kIsDecimal || point == std::string_view::npos) return fmt::formatter<fmt::string_view>::parse(context);
     const std::string_view digits = spec.substr(point + 1, spec.size() - point - (spec.ends_with('f') ? 2 : 1));
     if (digits.empty() || digits.size() > 3 || digits.find_first_not_of("0123456789") != std::string_view::npos)
-      throw fmt::format_error("write the places of a Decimal as in {:.2f}, or call rounded()");
+      return context.begin() + point;  // fmt refuses what is left unread
     places_ = 0;
     for (const char digit : digits) places_ = (places_ * 10) + (digit - '0');
     fmt::format_parse_context layout(fmt::string_view(spec.data(), point));

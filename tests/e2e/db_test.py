@@ -105,9 +105,9 @@ class OnSqlite(Loop):
         for _ in range(10):
             self.assertIn("removed no rows", self.shell("skerry db reset notes"))
         self.assertEqual(len(list((dev.data / "resets/notes").iterdir())), 10)
-        with open(dev.data / "resets/LOCK", "r+") as lock:
+        with open(dev.data / "resets/lock", "r+") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
-            self.assertIn("another reset may be running", self.shell("skerry db reset notes", code=1))
+            self.assertIn("another reset is running", self.shell("skerry db reset notes", code=1))
 
         with self.system() as restarted:
             self.assertNotIn("warning: the database of", dev.output() + restarted.output())

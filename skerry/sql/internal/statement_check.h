@@ -51,7 +51,7 @@ Value sample_of() {
   } else if constexpr (std::same_as<T, Decimal>) {
     return to_parameter(Decimal{"1.5"});
   } else if constexpr (HasCodec<T> && argument_type<T>().kind == ArgumentType::Kind::kPlain) {
-    return {};
+    return Value();
   } else if constexpr (skerry::internal::HasOwnMapping<T> && !HasCodec<T>) {
     return sample_of<skerry::internal::Encoded<T>>();
   } else if constexpr (std::same_as<T, std::chrono::year_month_day>) {

@@ -178,7 +178,7 @@ std::string with_noted_sql(std::string_view path, std::string_view source, bool 
     std::optional<SqlCall> call = call_at(tokens, at);
     if (!call) continue;
     if (!is_compiled && call->obstacle.empty()) call->obstacle = "the call is not in one of the SOURCES";
-    const auto line = std::count(source.data(), call->name->text.data(), '\n') + 1;
+    const auto line = std::count(source.begin(), call->name->text.begin(), '\n') + 1;
     sites += fmt::format("constexpr ::skerry::testing::internal::SqlSite site_{}{{{}, {}, {}, \"{}\", {}}};\n", at,
                          file, line, call->literal, call->obstacle, call->key_column);
     list += fmt::format("&site_{},", at);
