@@ -12,7 +12,9 @@
 #include "platform/backup/data_identity.h"
 #include "platform/backup/store_id.h"
 #include "platform/project/project_file.h"
+#include "skerry/async/runtime.h"
 #include "skerry/disk/temporary_directory.h"
+#include "skerry/sql/database.h"
 
 namespace skerry::platform::database {
 namespace {
@@ -108,7 +110,10 @@ TEST_F(FindDevDatabase, a_file_in_the_data_of_skerry_run_is_production) {
 
 TEST_F(FindDevDatabase, a_file_elsewhere_that_skerry_run_has_marked_is_production) {
   const std::string file = folder_.path("todo.db");
-  std::ofstream(file).close();
+  ASSERT_TRUE(Runtime({.workers = 1}).run([&]() -> Task<> {
+    const auto db = co_await sql::Database::open({.path = file});
+    co_await db->execute("create table todos (id integer)");
+  }));
   ASSERT_NE(backup::give_store_id(file), "");
   run_on("", {"dev"}, {{"SKERRY_DATABASE", file}});
   EXPECT_TRUE(find().starts_with("skerry run has used")) << find();

@@ -61,7 +61,7 @@ TEST_F(AddCommand, adds_each_kind_from_a_subfolder) {
   EXPECT_EQ(services_in(root_), 4U);
   EXPECT_TRUE(files().contains("proto/my_grpc.proto") && files().contains("events/my_events.h"));
   // The workflow, which only `skerry new` writes, names the versions of its actions.
-  for (const auto& [path, text] : files()) EXPECT_EQ((path + text).contains('@'), path.starts_with(".github/")) << path;
+  for (const auto& [path, text] : files()) EXPECT_EQ((path + text).contains('@'), path.ends_with("/test.yml")) << path;
 }
 
 TEST_F(AddCommand, fills_an_empty_project_even_with_names_that_mean_something_in_yaml) {

@@ -54,7 +54,7 @@ TEST(SqlScan, leaves_other_calls_comments_and_strings_alone) {
 
 TEST(SqlScan, names_the_line_and_the_reason_of_what_it_skips) {
   EXPECT_TRUE(with_noted_sql("a\"b.h", "\xEF\xBB\xBF\r\n\r\ndb.execute(\"delete a\");", false)
-                  .contains(R"({"a\"b.h", 3, "delete a", "the call is not in one of the SOURCES"})"));
+                  .contains(R"({"a\"b.h", 3, "delete a", "the call is not in one of the SOURCES", ""})"));
 }
 
 TEST(SqlScan, finds_the_headers_that_may_lie_beside_a_source) {
