@@ -21,7 +21,7 @@ class OnMysql(db_test.Loop):
         collation = "select default_collation_name from information_schema.schemata where schema_name = 'notes'"
         self.assertRegex(server.rows("notes", collation)[0][0], "^utf8mb4_.*bin$")
         self.sql("create table kept (id int); create view other.seen as select id from kept;")
-        self.assertIn("the view other.seen depends on", self.shell("skerry db reset notes", code=1))
+        self.assertIn("the view other.seen depends on", self.shell("skerry db reset notes --shared", code=1))
 
 
 class OnMariadb(OnMysql):
