@@ -144,6 +144,13 @@ class Projects(unittest.TestCase):
             answer = dev.request("POST", "/my_grpc_api.MyGrpcService/Greet", {"name": "Ada"})
             self.assertEqual(answer.json, {"text": "Hello, Ada!"})
 
+    def test_events_pass_through_the_broker(self) -> None:
+        with self.passes_its_test_and_runs("events") as dev:
+            self.assertEqual(dev.request("POST", "/notes", {"text": "buy milk"}).status, 204)
+            self.assertEqual(wait_until("the note", lambda: dev.request("GET", "/notes").json), ["buy milk"])
+
+
+class NewTest(Projects):
     def test_events_have_their_sql_checked(self):
         project = self.folder / "my-events"
         check = ("cmake", "--build", "--preset", "debug", "--target", "my-events_sql")
@@ -154,13 +161,6 @@ class Projects(unittest.TestCase):
         with self.assertRaisesRegex(AssertionError, r"src/service.cc:\d+: .*no such table: nodes"):
             self.command(project, *check)
 
-    def test_events_pass_through_the_broker(self) -> None:
-        with self.passes_its_test_and_runs("events") as dev:
-            self.assertEqual(dev.request("POST", "/notes", {"text": "buy milk"}).status, 204)
-            self.assertEqual(wait_until("the note", lambda: dev.request("GET", "/notes").json), ["buy milk"])
-
-
-class NewTest(Projects):
     @long_form
     def test_added_services_share_a_proto_and_an_event_and_follow_their_changes(self) -> None:
         self.command(self.folder, "skerry", "new", "office", "--empty")
