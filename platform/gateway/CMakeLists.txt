@@ -31,7 +31,7 @@ skerry_library(platform_gateway
        edge/address_lists.cc edge/error_pages.cc edge/size_limits.cc routing/prefix_mapping.cc routing/static_files.cc
        tls/client_hello.cc tls/tls_front.cc tls/tls_hosts.cc tls/tls_settings.cc tls/tls_stage.cc
        acme/acme_certificates.cc acme/acme_client.cc acme/acme_settings.cc acme/acme_store.cc acme/x509.cc
-       acme/dns_command.cc routing/path_regex.cc
+       acme/dns_command.cc forwarding/request_buffer.cc routing/path_regex.cc
        explain/explain.cc explain/mismatch.cc forwarding/upgrades.cc own_stages/own_stages.cc stage/explaining.cc
        tcp/pass_through.cc tcp/relay.cc tcp/tcp_routes.cc tcp/tcp_server.cc tcp/tcp_settings.cc transcoding/grpc_web.cc
        combinations/unused_keys.cc combinations/open_routes.cc combinations/protections.cc

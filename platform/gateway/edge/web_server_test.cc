@@ -10,6 +10,7 @@
 #include "platform/gateway/reload/lost_protections.h"
 #include "platform/gateway/settings.h"
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/async/sleep.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/config/yaml.h"
 #include "skerry/disk/temporary_directory.h"
@@ -334,6 +335,63 @@ TEST_F(GatewayWeb, precompressed_copies_are_served_unless_they_are_stale_or_alon
     co_await expect("/old.js", "old.js", {{"accept-encoding", "gzip"}});
     co_await expect("/alone.js", "404", {{"accept-encoding", "gzip"}});
     EXPECT_EQ((co_await f->get("/b.m3u8")).header("content-type"), "application/vnd.apple.mpegurl");
+  });
+}
+
+/// A body without a length that arrives in three pieces.
+class SlowBody final : public http::BodyReader {
+ public:
+  Task<std::optional<std::string>> read() override {
+    co_await sleep(std::chrono::milliseconds(5));
+    co_return left_-- > 0 ? std::optional<std::string>("abcd") : std::nullopt;
+  }
+  http::Headers& trailers() override { return trailers_; }
+
+ private:
+  int left_ = 3;
+  http::Headers trailers_;
+};
+
+Task<http::Response> length_and_body(http::Request request) {
+  const std::string body = co_await request.body.read_all(100);
+  co_return http::text(fmt::format("{} {}", request.headers.get("content-length").value_or("chunked"), body));
+}
+
+TEST_F(GatewayWeb, a_body_that_fits_the_buffer_is_sent_with_its_length) {
+  const char* yaml = R"(
+routes:
+- {path: /fits, service: wsgi, request_buffer: 12}
+- {path: /overflows, service: wsgi, request_buffer: 5}
+- {path: /url, url: @A@})";
+  for (const Edition chosen : {Edition::kNone, Edition::k2027}) {
+    run(chosen, yaml, [&]() -> Task<> {
+      co_await f->serve("wsgi", length_and_body);
+      const auto post = [this](std::string target) {
+        http::Request request = f->request("POST", std::move(target));
+        request.body = http::Body(std::make_unique<SlowBody>());
+        return Fixture::ask(&f->client, std::move(request));
+      };
+      EXPECT_EQ((co_await post("/fits")).body, "12 abcdabcdabcd");
+      EXPECT_EQ((co_await post("/overflows")).body, "chunked abcdabcdabcd");
+      EXPECT_EQ((co_await post("/url")).header("saw-content-length"), chosen == Edition::kNone ? "" : "12");
+    });
+  }
+}
+
+TEST_F(GatewayWeb, a_user_stays_where_the_application_has_set_the_sticky_cookie) {
+  run(Edition::k2027, "routes: [{path_prefix: /, service: app, sticky: 'cookie:session'}]", [this]() -> Task<> {
+    for (const char* name : {"one", "two"}) co_await f->serve("app", application(name));
+    std::set<std::string> homes;
+    for (int user = 0; user < 40; ++user) {
+      const std::string session = fmt::format("session={}", user);
+      const Answer login = co_await f->get("/", {{"reply-set-cookie", session}});
+      std::string jar;
+      for (const std::string_view cookie : login.headers.get_all("set-cookie"))
+        jar.append(cookie.substr(0, cookie.find(';'))) += "; ";
+      co_await expect("/", login.body, {{"cookie", jar + "other=1"}});
+      homes.insert(login.body);
+    }
+    EXPECT_EQ(homes.size(), 2U);
   });
 }
 

@@ -49,30 +49,37 @@ struct StickyKeys {
 
 class StickyStage final : public Stage {
  public:
-  explicit StickyStage(const Stickiness& sticky) : sticky_(sticky) {}
+  explicit StickyStage(const Stickiness& sticky)
+      : sticky_(sticky),
+        pin_(sticky.by == Stickiness::By::kCookie && edition::has("gateway.sticky_instances") ? sticky.name + ".sticky"
+                                                                                              : "") {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
+    if (!pin_.empty()) context->sticky_key = context->request.cookie(pin_).value_or("");
+    if (!pin_.empty() && !context->sticky_key.empty()) return next(context);
     context->sticky_key = sticky_.key_of(*context);
     const bool needs_cookie = context->sticky_key.empty() && sticky_.by == Stickiness::By::kCookie;
-    return needs_cookie ? issue_cookie(context, next) : next(context);
+    return needs_cookie || !pin_.empty() ? issue_cookie(context, next) : next(context);
   }
 
  private:
   Task<http::Response> issue_cookie(RequestContext* context, Next next) const {
-    context->sticky_key = random_id();
+    const bool is_new = context->sticky_key.empty();
+    if (is_new) context->sticky_key = random_id();
     http::Response response = co_await next(context);
-    // The cookie may be the upstream's own.
     const auto is_same = [&](std::string_view cookie) { return cookie.starts_with(sticky_.name + "="); };
-    if (std::ranges::none_of(response.headers.get_all("set-cookie"), is_same)) {
-      (void)http::set_cookie(response, {.name = sticky_.name,
-                                        .value = context->sticky_key,
-                                        .max_age = kStickyCookieLife,
-                                        .secure = context->client_scheme() == "https"});
-    }
+    const bool is_upstreams = std::ranges::any_of(response.headers.get_all("set-cookie"), is_same);
+    if (is_upstreams ? pin_.empty() : !is_new) co_return std::move(response);
+    (void)http::set_cookie(response, {.name = is_upstreams ? pin_ : sticky_.name,
+                                      .value = context->sticky_key,
+                                      .max_age = kStickyCookieLife,
+                                      .secure = context->client_scheme() == "https"});
     co_return std::move(response);
   }
 
   const Stickiness& sticky_;
+  /// The cookie that keeps the key once the upstream has replaced the named one, as at a login. Empty if there is none.
+  const std::string pin_;
 };
 
 Result<StagePtr> make_sticky_stage(Setup&, const Route& route) {

@@ -31,6 +31,7 @@ Feature size_limits_feature();
 Feature address_limits_feature();
 Feature caller_limits_feature();
 Feature forward_feature();
+Feature request_buffer_feature();
 Feature shedding_feature();
 Feature upgrades_feature();
 
@@ -108,6 +109,7 @@ std::span<const Feature> upstream_features() {
       labelled(grpc_web_feature(), {"grpc_web"}),
       labelled(transcoding_feature(), {"json_to_grpc", "converts JSON, so the upstream gets a gRPC call instead"}),
       // Protect and call the upstream.
+      labelled(request_buffer_feature(), {"request_buffer", "reads a small body before it calls the upstream"}),
       labelled(interim_feature(), {"interim responses"}),
       labelled(shedding_feature(), {"load shedding", "may answer 503 under load"}),
       labelled(forward_feature(), {"forward"}),

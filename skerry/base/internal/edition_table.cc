@@ -158,8 +158,8 @@ constexpr Change kChanges[] = {
      "Upstreams get the client's `Host`, except on routes to an `https` URL.", "true"},
     {k2027, kGateway, "gateway.web_defaults",
      "Routes to a `url` or to `files` also serve `/health`, `/ready`, `/metrics` and `/debug`; write `admin_paths: "
-     "false` if the server keeps those for operators. A `url` has 60 seconds to respond. Precompressed files are "
-     "used."},
+     "false` if the server keeps those for operators. A `url` has 60 seconds to respond, and gets a body of up "
+     "to 1 MiB only when it is whole. Precompressed files are used."},
     {k2027, kGateway, "gateway.match_listeners",
      "On other listeners, the requests of a route with `listeners` go to the next route instead of getting 404, unless "
      "that leads to the same server, or both serve files."},
