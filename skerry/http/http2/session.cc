@@ -136,7 +136,9 @@ Http2Session::TimePoint Http2Session::next_late_reset(TimePoint now) {
 }
 
 void Http2Session::forget_late_reset(std::int32_t id) {
-  std::erase_if(late_resets_, [id](const auto& late) { return late.first == id; });
+  // curl 7 notices that its own END_STREAM has closed the stream only when another frame arrives.
+  if (std::erase_if(late_resets_, [id](const auto& late) { return late.first == id; }) > 0)
+    frames_.add_ping(0, kPingPayload);
 }
 
 Result<Http2Stream*> Http2Session::request(const RequestHead& head, bool end) {
