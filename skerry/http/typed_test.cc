@@ -179,6 +179,7 @@ TEST(Typed, binds_headers_and_names_them_in_an_error) {
   EXPECT_EQ(
       body_for({{"X-Signature", "a,b"}, {"X-Attempt", "2"}, {"Accept-Language", "de, en"}, {"accept-language", "fr"}}),
       R"({"x_signature":"a,b","x_attempt":2,"accept_language":["de","en","fr"]})");
+  EXPECT_TRUE(body_for({{"x-signature", "a"}, {"accept-language", R"("c,d", e)"}}).contains(R"(["\"c,d\"","e"])"));
   const std::string refusal = body_for({{"x_signature", "a"}, {"x-attempt", "1"}, {"x-attempt", "2"}});
   EXPECT_TRUE(refusal.contains(R"(x-signature: this field is required; x-attempt: expected an integer, got \"1, 2\")"))
       << refusal;

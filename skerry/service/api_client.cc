@@ -186,10 +186,12 @@ class ApiCaller {
       text += http::percent_encode(value);
     }
     if (!path.is_encoded_ && rest.contains("{}")) return fail(Error::internal("the path has a {{}} without a value"));
-    // Links often have JSON in their query, with bare braces.
-    for (const char c : rest) text += c == '{' || c == '}' ? http::percent_encode({&c, 1}) : std::string(1, c);
-    if (text.empty() || text.starts_with('/') || text.starts_with('?')) {
-      text = fmt::format("{}://{}{}{}", base_->scheme, base_->authority(), base_->path, text);
+    // Links often have filters in their query, with bare punctuation.
+    for (const char c : rest)
+      text += path.is_encoded_ && std::string_view("{}|^` \"<>").contains(c) ? http::percent_encode({&c, 1})
+                                                                             : std::string(1, c);
+    if (text.starts_with('/') || (!path.is_link_ && (text.empty() || text.starts_with('?')))) {
+      text = fmt::format("{}://{}{}{}", base_->scheme, base_->authority(), path.is_link_ ? "" : base_->path, text);
     }
     Result<http::Uri> url = http::Uri::parse(text);
     if (!url) return fail(Error::internal("expected an encoded path that starts with '/': {}", url.error().message()));

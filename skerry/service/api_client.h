@@ -122,11 +122,18 @@ class ApiPath {
   template <class First, class... Rest>
   ApiPath(const char* pattern, const First& first, const Rest&... rest)
       : text_(pattern), values_{text_of(first), text_of(rest)...} {}
-  /// A path that is encoded already, or a whole URL below the base URL, such as the API's link to its next page.
+  /// A path that is encoded already, or a whole URL below the base URL.
   static ApiPath encoded(std::string text) {
     ApiPath path("");
     path.text_ = std::move(text);
     path.is_encoded_ = true;
+    return path;
+  }
+  /// A link from the API, such as that to its next page: a whole URL, or a path from the server's root, which includes
+  /// the base URL's path.
+  static ApiPath link(std::string text) {
+    ApiPath path = encoded(std::move(text));
+    path.is_link_ = true;
     return path;
   }
 
@@ -146,6 +153,7 @@ class ApiPath {
   std::string text_;
   std::vector<std::string> values_;
   bool is_encoded_ = false;
+  bool is_link_ = false;
 };
 
 /// The body of a request. The default is none.

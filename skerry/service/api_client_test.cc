@@ -239,8 +239,10 @@ TEST_F(Api, presents_each_kind_of_key) {
   EXPECT_EQ(sent(ApiKey::query("key", "k&3")).line, "GET /v1/c?a=1&key=k%263");
   EXPECT_TRUE(run(api->get(ApiPath::encoded(partner.url() + "/v1/c?key=old&keys=2"))));
   EXPECT_EQ(partner.last().line, "GET /v1/c?keys=2&key=k%263");
-  EXPECT_TRUE(run(api->get(ApiPath::encoded("/c?after={}"))));
-  EXPECT_EQ(partner.last().line, "GET /v1/c?after=%7B%7D&key=k%263");
+  EXPECT_TRUE(run(api->get(ApiPath::link("/v1/c?after={}&f=a|b"))));
+  EXPECT_EQ(partner.last().line, "GET /v1/c?after=%7B%7D&f=a%7Cb&key=k%263");
+  EXPECT_TRUE(has(failure(api->get(ApiPath::link("/c"))), "is not below"));
+  EXPECT_TRUE(has(failure(api->get(ApiPath::link("?page=2"))), "starts with '/'"));
 }
 
 TEST_F(Api, a_link_to_elsewhere_is_not_the_end_users_fault) {
