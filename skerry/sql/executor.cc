@@ -27,6 +27,23 @@ bool writes_without_rows(std::string_view sql, Engine engine) {
          (verb->is_write() || verb->is({"REPLACE", "TRUNCATE", "CREATE", "ALTER", "DROP", "DO"}));
 }
 
+bool writes_values(const std::vector<internal::Token>& tokens) {
+  return std::ranges::none_of(tokens,
+                              [](const internal::Token& token) { return token.depth == 0 && token.is({"SELECT"}); });
+}
+
+/// Of several rows, MySQL reports the key of the first or of the last, depending on their values.
+bool has_several_rows(const std::vector<internal::Token>& tokens) {
+  bool is_in_values = false;
+  for (const internal::Token& token : tokens) {
+    if (token.depth > 0) continue;
+    if (token.is({"DUPLICATE", "CONFLICT"})) return false;
+    if (token.text == "," && is_in_values) return true;
+    is_in_values = is_in_values || token.is({"VALUES"});
+  }
+  return false;
+}
+
 /// Whether it has ON DUPLICATE KEY UPDATE, other than with a lone `a = a`, which stands for DO NOTHING.
 bool updates_duplicate(const std::vector<internal::Token>& tokens) {
   const auto key = std::ranges::adjacent_find(
@@ -94,7 +111,12 @@ Task<std::optional<std::int64_t>> Executor::fetch_key(std::string column, intern
   }
   // MySQL reports the key of a row that an upsert finds only if it is told to.
   const bool updates = engine_ == Engine::kMysql && updates_duplicate(tokens);
-  const std::string key = fmt::format("{}.{}", internal::inserted_table(tokens), column);
+  if (has_several_rows(tokens) || (updates && !writes_values(tokens))) {
+    co_return Error::internal("insert_returning() is for one row, and on MySQL an upsert needs VALUES: {}", call.sql)
+        .as_server_fault();
+  }
+  const std::string_view table = internal::inserted_table(tokens);
+  const std::string key = fmt::format("{}{}{}", table, table.empty() ? "" : ".", column);
   const std::string_view last = tokens.back().text;
   call.sql.resize(static_cast<std::size_t>(last.data() + last.size() - call.sql.data()));
   if (updates) call.sql += fmt::format(", {0} = last_insert_id({0})", key);

@@ -135,8 +135,8 @@ class Executor {
   }
   Task<std::int64_t> execute(Query statement);
 
-  /// Runs an INSERT without RETURNING, and returns the integer that its first row got in `key_column`, or nullopt if it
-  /// wrote no row. It works the same on every engine. On MySQL, that must be the table's AUTO_INCREMENT column.
+  /// Runs an INSERT of one row, without RETURNING, and returns the integer that it has in `key_column`, or nullopt if
+  /// it wrote no row. It works on every engine. On MySQL, that must be the table's AUTO_INCREMENT column.
   template <class... Args>
   // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::optional<std::int64_t>> insert_returning(std::string key_column, std::string_view sql, Args... arguments) {

@@ -142,7 +142,11 @@ Result<Uuid> Codec<Uuid>::decode(const Value& value) {
   }
   auto text = internal::value_as_text(value);
   if (!text) return fail(std::move(text));
-  auto id = Uuid::parse(*text);
+  std::string written(*text);
+  if (written.size() == 2 * sizeof(Uuid::bytes)) {
+    for (const std::size_t at : {8U, 13U, 18U, 23U}) written.insert(at, 1, '-');
+  }
+  auto id = Uuid::parse(written);
   if (!id) return fail(internal::undecodable(id.error()));
   return id;
 }

@@ -48,6 +48,7 @@ struct ParameterUse {
   bool is_collated = false;
   bool is_null_test = false;
   bool meets_day = false;  // a date without a time
+  bool meets_32_characters = false;
   bool meets_call = false;
   bool meets_difference = false;
   bool meets_unknown = false;  // a function, an operator or a string

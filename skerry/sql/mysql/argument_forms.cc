@@ -106,6 +106,8 @@ Result<Value> form_for(const Value& argument, const ParameterUse& target, std::s
     return argument;
   if (const auto id = target.type == Operand::kSixteenBytes ? uuid_in(*text) : std::nullopt)
     return Blob{std::string(id->bytes.begin(), id->bytes.end())};
+  // As Django stores it.
+  if (type.kind == Kind::kUuid && target.meets_32_characters) std::erase(*text, '-');
   if (!has_timestamp_form(*text)) return plain;
   // The servers refuse the Z in a time. Outside the edition, plain text may be a Timestamp that came through values().
   if (type.kind == Kind::kPlain && target.type != Operand::kDate && target.type != Operand::kTime) {

@@ -361,6 +361,9 @@ Task<> Session::find_targets(StatementPtr statement, Timeout timeout) {
     }
     if (use.has_column()) use.type = column != nullptr ? type_of_column(*column) : Operand::kUnknown;
     if (column != nullptr) use.meets_day = column->type == FieldType::kDate;
+    // The width is in bytes of the connection's utf8mb4.
+    if (column != nullptr)
+      use.meets_32_characters = use.type == Operand::kText && !column->is_binary && column->width == 32 * 4;
     if (use.type != Operand::kUnknown) continue;
     const Operand inferred = type_of_column(statement->parameters[i]);
     if (inferred == Operand::kTime || inferred == Operand::kDate) {

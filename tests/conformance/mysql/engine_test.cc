@@ -210,15 +210,31 @@ TEST_F(Mysql, the_sample_of_the_guide_runs) {
     auto id = co_await db.insert_returning("id", "insert into tags (name) values (?)", "new");
     EXPECT_EQ(id, 1);
     id = co_await db.transaction(
-        [](sql::Transaction& tx) { return tx.insert_returning("id", "insert into tags (name) values ('a'), ('b')"); });
+        [](sql::Transaction& tx) { return tx.insert_returning("id", "insert into tags (name) values ('a')"); });
     EXPECT_EQ(id, 2);
     EXPECT_EQ(co_await db.insert_returning("id", "insert ignore into tags (name) values ('a')"), std::nullopt);
     const std::string insert = "insert into tags (name) values ('a') on conflict (name) do ";
     EXPECT_EQ(co_await db.insert_returning("id", sql::upsert(db, insert + "update set name = excluded.name")), 2);
     EXPECT_EQ(co_await db.insert_returning("id", sql::upsert(db, insert + "nothing")), std::nullopt);
+    EXPECT_EQ(co_await db.insert_returning("id", "insert tags (name) values ('a') on duplicate key update name = 'a'"),
+              2);
+    for (const char* rows : {"values ('a'), ('b')", "select 'a'"}) {
+      const std::string upsert = fmt::format("insert into tags (name) {} on duplicate key update name = 'a'", rows);
+      const auto refused = co_await db.insert_returning("id", upsert).result();
+      EXPECT_TRUE(!refused && refused.error().message().contains("is for one row")) << rows;
+    }
     co_await db.execute("create table plain (id int)");
     const auto without = co_await db.insert_returning("id", "insert into plain values (5)").result();
     EXPECT_TRUE(!without && without.error().message().contains("AUTO_INCREMENT"));
+  });
+}
+
+TEST_F(Mysql, a_uuid_has_no_hyphens_in_a_column_of_32_characters) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute("create table x (id char(32), old char(32) character set latin1)");
+    const sql::Uuid id = sql::Uuid::parse("0193f0a1-b2c3-7000-8f3a-5d1c9e7b2a40").value();
+    co_await db.execute("insert into x values (?, '0193f0a1b2c370008f3a5d1c9e7b2a40')", id);
+    EXPECT_TRUE(co_await db.one<sql::Uuid>("select id from x where old = ? and id in (?)", id, std::vector{id}) == id);
   });
 }
 

@@ -379,11 +379,13 @@ TEST_P(CommonSql, a_column_for_large_unsigned_numbers_compares_them_by_value) {
             (std::vector<std::uint64_t>{20, top}));
 }
 
-TEST_P(CommonSql, an_insert_returns_the_key_of_its_first_row) {
+TEST_P(CommonSql, an_insert_returns_the_key_of_its_row) {
   Database& db = open(options());
   await(db.execute(fmt::format("create table tags (id {} primary key, name text unique)",
                                GetParam() == "sqlite" ? "integer" : "serial")));
-  EXPECT_EQ(await(db.insert_returning("id", "insert into tags (name) values (?), (?); -- two", "a", "b")), 1);
+  EXPECT_EQ(await(db.insert_returning("id", "insert into tags (name) values (?); -- one", "a")), 1);
+  EXPECT_EQ(await(db.insert_returning("id", "insert into tags (name) select coalesce(null, 'b')")), 2);
+  expect_error(Code::kInternal, db.insert_returning("id", "insert into tags (name) values ('x'), ('y')"));
   EXPECT_EQ(await(db.insert_returning("id", Query("insert into tags (name) values (?)", "c"))), 3);
   EXPECT_EQ(await(db.insert_returning("id", "insert into tags (name) values ('a') on conflict do nothing")),
             std::nullopt);
