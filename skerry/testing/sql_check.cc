@@ -51,22 +51,60 @@ class ScratchDatabase {
     }
     const std::optional<UrlParts> parts = split_url(beside.url);
     if (!parts || parts->query.contains("dbname=")) refuse_check("write the server as postgres://USER@HOST/DATABASE");
-    url_ = fmt::format("{}://{}/{}{}{}", parts->scheme, parts->authority, name_, parts->query.empty() ? "" : "?",
-                       parts->query);
     server_ = {.url = beside.url};
-    if (const Result<> created = run("create database " + name_); !created)
-      refuse_check("cannot create a scratch database; name a server where you may: " + created.error().message());
+    const bool is_mysql = sql::engine_of(beside.url) == sql::Engine::kMysql;
+    const std::string authority = is_mysql ? as_own_user(*parts) : std::string(parts->authority);
+    url_ =
+        fmt::format("{}://{}/{}{}{}", parts->scheme, authority, name_, parts->query.empty() ? "" : "?", parts->query);
+    Result<> created = create("create database " + name_, "drop database " + name_);
+    if (created && is_mysql) created = create_user();
+    if (created) return;
+    drop_all();
+    refuse_check("cannot create a scratch database; name a server where you may: " + created.error().message());
   }
-  ~ScratchDatabase() {
-    const Result<> dropped = server_.url.empty() ? Result<>() : run("drop database " + name_);
-    if (!dropped) print_to(stderr, "check_sql: drop the database {} by hand: {}\n", name_, dropped.error().message());
-  }
+  ~ScratchDatabase() { drop_all(); }
   ScratchDatabase(const ScratchDatabase&) = delete;
   ScratchDatabase& operator=(const ScratchDatabase&) = delete;
 
   const std::string& url() const { return url_; }
 
  private:
+  std::string as_own_user(UrlParts parts) const {
+    if (lower_case(parts.query).contains("user=") || lower_case(parts.query).contains("password="))
+      refuse_check("write the server as mysql://USER:PASSWORD@HOST");
+    (void)take_credentials(parts.authority);
+    return fmt::format("{}:{}@{}", name_, password_, parts.authority);
+  }
+
+  // A migration can name any database of a MySQL server, so it runs as a user who can write only to this one.
+  Result<> create_user() {
+    // An anonymous user of localhost would win over the wildcard.
+    const std::string users = fmt::format("'{0}'@'%', '{0}'@'localhost'", name_);
+    Result<> done =
+        create(fmt::format("create user '{0}'@'%' identified by '{1}', '{0}'@'localhost' identified by '{1}'", name_,
+                           password_),
+               "drop user " + users);
+    if (done) done = run(fmt::format("grant all on {}.* to {}", name_, users));
+    // Only views of other databases need the first, and only triggers the second. The server then says so.
+    for (const char* right : {"select", "super"}) {
+      if (done) (void)run(fmt::format("grant {} on *.* to {}", right, users));
+    }
+    return done;
+  }
+
+  Result<> create(const std::string& statement, std::string opposite) {
+    Result<> done = run(statement);
+    if (done) drops_.push_back(std::move(opposite));
+    return done;
+  }
+
+  void drop_all() const {
+    for (const std::string& drop : drops_) {
+      if (const Result<> done = run(drop); !done)
+        print_to(stderr, "check_sql: run `{}` by hand: {}\n", drop, done.error().message());
+    }
+  }
+
   Result<> run(const std::string& statement) const {
     return Runtime({.workers = 1}).run([&]() -> Task<> {
       const auto database = co_await sql::Database::open(server_);
@@ -74,7 +112,11 @@ class ScratchDatabase {
     });
   }
 
-  const std::string name_ = "skerry_scratch_" + lower_case(random_id());
+  /// MySQL allows 32 characters for a user.
+  const std::string name_ = "skerry_scratch_" + random_id().substr(0, 16);
+  /// With all kinds of characters, for a server's password policy.
+  const std::string password_ = "Aa1-" + random_id();
+  std::vector<std::string> drops_;
   disk::TemporaryDirectory folder_;
   sql::DatabaseOptions server_;
   std::string url_;

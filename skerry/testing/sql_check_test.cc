@@ -61,6 +61,28 @@ TEST(SqlCheck, names_each_mistake_and_each_gap_by_its_line) {
   EXPECT_TRUE(looked) << looked.error().to_string();
 }
 
+TEST(SqlCheck, a_migration_cannot_change_another_database) {
+  const sql::TestDatabases databases;
+  const sql::DatabaseOptions given = databases.options("given");
+  const auto on_given = [&](const std::function<Task<>(sql::Database&)>& work) {
+    return Runtime({.workers = 1}).run([&]() -> Task<> {
+      const auto db = co_await sql::Database::open({.path = given.path, .url = given.url});
+      co_await work(*db);
+    });
+  };
+  std::string table = "kept";
+  ASSERT_TRUE(on_given([&](sql::Database& db) -> Task<> {
+    co_await db.execute("create table kept (id int)");
+    co_await db.execute("insert into kept values (1)");
+    if (db.engine() == sql::Engine::kMysql)
+      table = co_await db.exactly_one<std::string>("select concat(database(), '.kept')");
+  }));
+  const auto set_up = [&](Service& app) { app.database({"delete from " + table}); };
+  EXPECT_THROW(check_sql("pets", set_up, {.arguments = {"--database", given.url.empty() ? given.path : given.url}}),
+               std::runtime_error);
+  EXPECT_TRUE(on_given([](sql::Database& db) -> Task<> { EXPECT_EQ(co_await db.one<int>("select id from kept"), 1); }));
+}
+
 TEST(SqlCheck, does_not_start_a_service_that_insists_on_its_own_database) {
   const disk::TemporaryDirectory folder;
   const auto set_up = [&](Service& app) {
