@@ -59,18 +59,35 @@ Result<ProcessOptions> postgres_login(const DevDatabase& database) {
   return command;
 }
 
-Result<ProcessOptions> mysql_login(const DevDatabase& database) {
-  UrlParts url = split_url(database.url).value_or(UrlParts());
-  if (url.path.contains('@') || url.query.contains('@')) return fail(unencoded_password());
-  std::string_view credentials = take_credentials(url.authority).value_or("");
-  std::map<std::string, std::string> keys{{"user", unescaped(take_until(credentials, ':'))}};
-  keys["password"] = unescaped(credentials);
-  while (!url.query.empty()) {
-    std::string_view value = take_until(url.query, '&');
+std::map<std::string, std::string> mysql_parameters(std::string_view query) {
+  std::map<std::string, std::string> keys;
+  while (!query.empty()) {
+    std::string_view value = take_until(query, '&');
     std::string name = lower_case(take_until(value, '='));
     std::erase_if(name, [](char c) { return c == '-' || c == '_'; });
     keys[name] = unescaped(value);
   }
+  return keys;
+}
+
+// The service's grammar and time zone. The service accepts a zone that the server lacks only if that is the server's.
+std::string mysql_session(const DevDatabase& database) {
+  std::string zone = mysql_parameters(split_url(database.url).value_or(UrlParts()).query)["timezone"];
+  if (zone.empty() || zone == "UTC") zone = "+00:00";
+  std::erase_if(zone, [](char c) { return c == '\'' || c == '\\'; });
+  return fmt::format(
+      "set sql_mode = concat(@@sql_mode, ',ANSI_QUOTES,PIPES_AS_CONCAT'), "
+      "time_zone = if(convert_tz(now(), '+00:00', '{0}') is null, @@time_zone, '{0}')",
+      zone);
+}
+
+Result<ProcessOptions> mysql_login(const DevDatabase& database) {
+  UrlParts url = split_url(database.url).value_or(UrlParts());
+  if (url.path.contains('@') || url.query.contains('@')) return fail(unencoded_password());
+  std::string_view credentials = take_credentials(url.authority).value_or("");
+  std::map<std::string, std::string> keys = mysql_parameters(url.query);
+  keys.try_emplace("user", unescaped(take_until(credentials, ':')));
+  keys.try_emplace("password", unescaped(credentials));
   // An option file would take precedence over the variable, and may lead to another server.
   ProcessOptions command{.program = {},
                          .arguments = {"--no-defaults", "--default-character-set=utf8mb4", "--user=" + keys["user"]},
@@ -117,7 +134,8 @@ std::string quoted_name(std::string_view name, sql::Engine engine) {
 Result<ProcessOptions> shell_command(const DevDatabase& database) {
   if (database.engine == sql::Engine::kPostgres) return client_of(database, {"psql"}, {});
   if (database.engine == sql::Engine::kMysql)
-    return client_of(database, {"mysql", "mariadb"}, {"--database=" + database.schema});
+    return client_of(database, {"mysql", "mariadb"},
+                     {"--init-command=" + mysql_session(database), "--database=" + database.schema});
   // As in the service, a write waits for the lock, and foreign keys apply.
   return client_of(database, {"sqlite3"},
                    {"-cmd", ".timeout 5000", "-cmd", "pragma foreign_keys = on", database.file.string()});

@@ -18,12 +18,14 @@ class ClientCommand : public testing::Test {
 
   /// The variables, the program's name and the arguments, or the error.
   std::string shell(const std::string& url) {
-    const Result<ProcessOptions> command = shell_command({.service = "todo",
-                                                          .engine = sql::engine_of(url),
-                                                          .url = url,
-                                                          .schema = "to-do",
-                                                          .variables = {{"PATH", programs_.path()}}});
+    Result<ProcessOptions> command = shell_command({.service = "todo",
+                                                    .engine = sql::engine_of(url),
+                                                    .url = url,
+                                                    .schema = "to-do",
+                                                    .variables = {{"PATH", programs_.path()}}});
     if (!command) return command.error().message();
+    // The conformance tests try this one on servers.
+    std::erase_if(command->arguments, [](const std::string& one) { return one.starts_with("--init-command="); });
     std::string text;
     for (const auto& [name, value] : command->environment) text += fmt::format("{}=[{}] ", name, value);
     return fmt::format("{}{} {}", text, std::filesystem::path(command->program).filename().string(),

@@ -246,6 +246,14 @@ class Reset {
       co_await snapshot.copy_to(copy);
     } else {
       ProcessOptions command = co_await dump_command(database_, copy);
+      if (database_.engine == sql::Engine::kPostgres) {
+        // They go with the schema, but its dump would leave them out.
+        const auto extensions = co_await connection_->query<std::string>(
+            "select quote_ident(extname) from pg_extension join pg_namespace n on n.oid = extnamespace where nspname = "
+            "?",
+            database_.schema);
+        for (const std::string& name : extensions) command.arguments.push_back("--extension=" + name);
+      }
       co_await run_dump(std::move(command));
     }
     co_await backup::sync_gradually(copy);

@@ -122,6 +122,10 @@ class OnPostgres(Loop):
         url = self.enterContext(PostgresServer()).url
         self.prepare(url)
         self.check_server("pg_dump", "create schema other; create table other.user_of_notes (tag tags);")
+        self.sql("create extension citext; create table skerry_x (); create table names as select 'Ada'::citext as n;")
+        copy = Path(re.search("the previous data is in (.*)", self.shell("skerry db reset notes"))[1])
+        self.sql("drop schema notes;\n" + copy.read_text())
+        self.assertIn("Ada", self.sql("select n from names where n = 'ada';"))
         with Running(self.root / "skerry.yaml", self.binaries, ["--output", "text"], command="run"):
             self.assertIn("skerry run is using", self.shell("skerry db reset notes", code=1))
 

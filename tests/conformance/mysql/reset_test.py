@@ -20,6 +20,7 @@ class OnMysql(db_test.Loop):
                           "other.user_of_notes (id int, foreign key (id) references notes.ids (id));")
         collation = "select default_collation_name from information_schema.schemata where schema_name = 'notes'"
         self.assertRegex(server.rows("notes", collation)[0][0], "^utf8mb4_.*bin$")
+        self.assertIn("+00:00!", self.sql("select @@time_zone || '!' as \"zone\";"))
         self.sql("create table kept (id int); create view other.seen as select id from kept;")
         self.assertIn("the view other.seen depends on", self.shell("skerry db reset notes --shared", code=1))
 
