@@ -86,6 +86,7 @@ std::map<std::string, Sample> samples() {
       {"deadline", elsewhere("1s")},
       {"deadline_ms", elsewhere("1000")},
       {"timeouts", elsewhere("{idle: 1s}")},
+      {"request_buffer", elsewhere("1KiB")},
       {"retry", elsewhere("{attempts: 2}")},
       {"upgrades", elsewhere("[SPDY]")},
       {"mirror", elsewhere("{service: other}")},
