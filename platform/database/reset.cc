@@ -96,8 +96,8 @@ class Reset {
   Task<> run() {
     const backup::Path resets = database_.data / backup::kResetsFolder;
     co_await backup::make_private_folder(resets);
-    Result<disk::DirectoryLock> turn = disk::DirectoryLock::take(resets);
-    if (!turn && turn.error().code() != Code::kFailedPrecondition) co_await std::move(turn).error();
+    const Result<disk::DirectoryLock> turn = disk::DirectoryLock::take(resets);
+    if (!turn && turn.error().code() != Code::kFailedPrecondition) co_await Error(turn.error());
     if (!turn) co_await Error::failed_precondition("another reset is running; try again after it");
     co_await check();
     // While this process holds the lock, no system starts.
@@ -223,7 +223,7 @@ class Reset {
     const std::string rows = (co_await count_rows().result()).value_or("all rows");
     Result<> removed = co_await remove_tables().result();
     if (!removed && removed.error().code() == Code::kDeadlineExceeded)
-      co_await std::move(removed).error().annotate("the tables are locked; end the transactions of other programs");
+      co_await Error(removed.error()).annotate("the tables are locked; end the transactions of other programs");
     co_await std::move(removed);
     options_.say(fmt::format("reset {}: removed {}", database_.text(), rows));
     options_.say(options_.keeps_copy ? "the previous data is in " + copy.string() : "no copy was kept");

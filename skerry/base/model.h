@@ -117,7 +117,7 @@ struct fmt::formatter<T, char> : fmt::formatter<fmt::string_view> {
       return context.begin() + point;  // fmt refuses what is left unread
     places_ = 0;
     for (const char digit : digits) places_ = (places_ * 10) + (digit - '0');
-    fmt::format_parse_context layout(fmt::string_view(spec.data(), point));
+    fmt::format_parse_context layout(spec.substr(0, point));
     fmt::formatter<fmt::string_view>::parse(layout);
     return context.begin() + spec.size();
   }
