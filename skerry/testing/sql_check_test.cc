@@ -66,7 +66,7 @@ TEST(SqlCheck, a_migration_cannot_change_another_database) {
   const sql::DatabaseOptions given = databases.options("given");
   const auto on_given = [&](const std::function<Task<>(sql::Database&)>& work) {
     return Runtime({.workers = 1}).run([&]() -> Task<> {
-      const auto db = co_await sql::Database::open({.path = given.path, .url = given.url});
+      const auto db = co_await databases.open("given");
       co_await work(*db);
     });
   };
