@@ -788,9 +788,12 @@ void Http2Session::finish_head(Http2Stream& stream) {
 }
 
 void Http2Session::finish_message(Http2Stream& stream) {
-  if (!stream.refusal_ && !stream.rules_.is_whole_body()) return fault(stream, Http2Error::kProtocolError);
+  const bool is_short = !stream.refusal_ && !stream.rules_.is_whole_body();
+  // curl cuts an upload short once it has the head of a refusal, and still wants the rest. The body never ends.
+  const bool is_refused = side_ == Side::kServer && stream.status_ >= 300;
+  if (is_short && !is_refused) return fault(stream, Http2Error::kProtocolError);
   stream.remote_ended_ = true;
-  if (!stream.refusal_) events_.on_end(stream);
+  if (!stream.refusal_ && !is_short) events_.on_end(stream);
   if (stream.end_sent_) close_stream(stream.id_, Http2Error::kNoError);
 }
 

@@ -192,6 +192,26 @@ TEST(Http2Session, a_response_before_the_end_of_the_request_tells_the_client_to_
   EXPECT_EQ(seen.code, Http2Error::kNoError);
 }
 
+TEST(Http2Session, an_upload_that_is_cut_short_gets_the_rest_of_its_refusal) {
+  Http2Pair pair;
+  RequestHead head{.method = "POST", .target = "/", .authority = "h", .scheme = "http"};
+  head.headers.add_validated("content-length", "100");
+  Http2Stream& stream = *pair.client.request(head, false).value();
+  const std::int32_t id = stream.id();
+  pair.pump();
+  Http2Stream& served = *pair.server_events.streams[id].stream;
+  ASSERT_TRUE(pair.server.begin_response(served, {.status = 403}));
+  pair.client.end(stream);
+  pair.pump();
+  ASSERT_FALSE(pair.server_events.streams[id].closed);
+  EXPECT_FALSE(pair.server_events.streams[id].ended) << "a part must not pass for the whole body";
+  pair.server.write(served, "no");
+  pair.server.end(served);
+  pair.pump();
+  EXPECT_EQ(pair.client_events.streams[id].body, "no");
+  EXPECT_EQ(pair.client_events.streams[id].code, Http2Error::kNoError);
+}
+
 TEST(Http2Session, a_refused_upload_that_the_client_ends_is_not_reset) {
   Http2Pair pair;
   Http2Stream& stream = pair.post("/");
