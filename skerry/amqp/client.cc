@@ -44,7 +44,10 @@ Task<> publish_confirmed(Link& link, Semaphore& separate_channels, const Message
     std::shared_ptr<internal::Connection> connection = link.current();
     if (!connection) connection = co_await link.connection();
     // The broker reports a missing or forbidden exchange by closing the channel, so each exchange has its own.
-    const std::shared_ptr<internal::Session> session = co_await connection->shared_session(message->exchange);
+    Result<std::shared_ptr<internal::Session>> opened = connection->shared_session(message->exchange);
+    // The connection's worker may have ended it meanwhile. Nothing has been sent yet.
+    if (!opened && !connection->is_open() && internal::is_transient(opened.error())) continue;
+    const std::shared_ptr<internal::Session> session = co_await std::move(opened);
     Result<> confirmed = co_await session->publish(message, options.mandatory).result();
     if (!confirmed && options.resend && internal::may_be_refused(confirmed.error())) {
       confirmed = co_await publish_separately(*connection, separate_channels, message, options.mandatory).result();
