@@ -395,6 +395,22 @@ TEST_F(GatewayWeb, a_user_stays_where_the_application_has_set_the_sticky_cookie)
   });
 }
 
+TEST_F(GatewayWeb, a_renewed_session_keeps_its_instance_and_is_copied_into_no_other_cookie) {
+  run(Edition::k2027, "routes: [{path_prefix: /, service: app, sticky: 'cookie:session'}]", [this]() -> Task<> {
+    for (const char* name : {"one", "two"}) co_await f->serve("app", application(name));
+    for (int user = 0; user < 40; ++user) {
+      const std::string secret = fmt::format("secret{}", user);
+      const Answer renewal =
+          co_await f->get("/", {{"cookie", "session=" + secret}, {"reply-set-cookie", "session=new"}});
+      std::string jar;
+      for (const std::string_view cookie : renewal.headers.get_all("set-cookie"))
+        jar.append(cookie.substr(0, cookie.find(';'))) += "; ";
+      EXPECT_FALSE(jar.contains(secret)) << jar;
+      co_await expect("/", renewal.body, {{"cookie", jar + "other=1"}});
+    }
+  });
+}
+
 TEST_F(GatewayWeb, an_upstream_may_listen_on_a_socket) {
   const std::string socket = "unix:" + (folder.path() / "app.sock").string();
   const std::string yaml = fmt::format(R"(

@@ -6,6 +6,7 @@
 #include "platform/gateway/releases/branch.h"
 #include "platform/gateway/stage/feature.h"
 #include "skerry/auth/identity.h"
+#include "skerry/auth/internal/crypto.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/http/cookie.h"
@@ -14,6 +15,7 @@ namespace skerry::platform::gateway {
 namespace {
 
 constexpr std::chrono::days kStickyCookieLife{30};
+constexpr std::size_t kPinBytes = 12;
 
 struct Stickiness {
   enum class By : std::uint8_t { kNothing, kSubject, kAddress, kHeader, kCookie };
@@ -57,21 +59,28 @@ class StickyStage final : public Stage {
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     if (!pin_.empty()) context->sticky_key = context->request.cookie(pin_).value_or("");
     if (!pin_.empty() && !context->sticky_key.empty()) return next(context);
-    context->sticky_key = sticky_.key_of(*context);
-    const bool needs_cookie = context->sticky_key.empty() && sticky_.by == Stickiness::By::kCookie;
-    return needs_cookie || !pin_.empty() ? issue_cookie(context, next) : next(context);
+    const std::string_view given = sticky_.key_of(*context);
+    if (given.empty() && sticky_.by == Stickiness::By::kCookie) return issue_cookie(context, next, random_id());
+    context->sticky_key = key_for(given);
+    return pin_.empty() ? next(context) : issue_cookie(context, next, "");
   }
 
  private:
-  Task<http::Response> issue_cookie(RequestContext* context, Next next) const {
-    const bool is_new = context->sticky_key.empty();
-    if (is_new) context->sticky_key = random_id();
+  /// The pin outlives the application's session, so it must not reveal that.
+  std::string key_for(std::string_view value) const {
+    if (pin_.empty()) return std::string(value);
+    return auth::internal::base64url_encode(auth::internal::sha256(value).substr(0, kPinBytes));
+  }
+
+  /// `new_value` is empty if the request has the named cookie.
+  Task<http::Response> issue_cookie(RequestContext* context, Next next, std::string new_value) const {
+    if (!new_value.empty()) context->sticky_key = key_for(new_value);
     http::Response response = co_await next(context);
     const auto is_same = [&](std::string_view cookie) { return cookie.starts_with(sticky_.name + "="); };
     const bool is_upstreams = std::ranges::any_of(response.headers.get_all("set-cookie"), is_same);
-    if (is_upstreams ? pin_.empty() : !is_new) co_return std::move(response);
+    if (is_upstreams ? pin_.empty() : new_value.empty()) co_return std::move(response);
     (void)http::set_cookie(response, {.name = is_upstreams ? pin_ : sticky_.name,
-                                      .value = context->sticky_key,
+                                      .value = is_upstreams ? context->sticky_key : new_value,
                                       .max_age = kStickyCookieLife,
                                       .secure = context->client_scheme() == "https"});
     co_return std::move(response);
