@@ -16,18 +16,6 @@ namespace {
 
 constexpr std::string_view kJsonType = "application/json";
 
-/// Up to a comma outside quotes (RFC 9110 section 5.6).
-std::string_view take_element(std::string_view& list) {
-  std::size_t end = 0;
-  for (bool is_quoted = false; end < list.size() && (is_quoted || list[end] != ','); ++end) {
-    if (list[end] == '"') is_quoted = !is_quoted;
-    if (is_quoted && list[end] == '\\') ++end;
-  }
-  const std::string_view element = list.substr(0, end);
-  list.remove_prefix(std::min(end + 1, list.size()));
-  return element;
-}
-
 Task<std::string> refuse_text(Error error) { co_return std::move(error); }
 
 }  // namespace
@@ -77,7 +65,7 @@ Parameters header_parameters(const Headers& headers, std::span<const ParameterFi
       joined = format_rfc3339<std::chrono::seconds>(*date);
     if (!field.is_list) parameters.emplace_back(field.name, *joined);
     for (std::string_view rest = *joined; field.is_list && !rest.empty();) {
-      const std::string_view element = trim(take_element(rest));
+      const std::string_view element = take_list_member(rest);
       if (!element.empty()) parameters.emplace_back(field.name, element);
     }
   }

@@ -38,17 +38,6 @@ constexpr std::string_view kDateShapes[] = {"aaa, 00 aaa 0000 00:00:00 aaa", "aa
 /// RFC 850's, which starts with the whole name of the weekday.
 constexpr std::string_view kOldDateShapeEnd = "aaaaaa, 00-aaa-00 00:00:00 aaa";
 
-/// The length up to the first comma outside a quoted string.
-std::size_t member_length(std::string_view list) {
-  bool is_quoted = false;
-  for (std::size_t i = 0; i < list.size(); ++i) {
-    if (list[i] == ',' && !is_quoted) return i;
-    if (list[i] == '"') is_quoted = !is_quoted;
-    if (list[i] == '\\' && is_quoted) ++i;
-  }
-  return list.size();
-}
-
 void apply_directive(std::string_view directive, CacheControl& control) {
   using http::internal::equals_ignoring_case;
   using http::internal::is_token;
@@ -111,10 +100,8 @@ std::vector<std::string_view> list_members(const http::Headers& headers, std::st
   std::vector<std::string_view> members;
   for (auto [field, list] : headers) {
     while (field == name && !list.empty()) {
-      const std::size_t length = member_length(list);
-      const std::string_view member = http::internal::trim(list.substr(0, length));
+      const std::string_view member = http::internal::take_list_member(list);
       if (!member.empty()) members.push_back(member);
-      list.remove_prefix(std::min(length + 1, list.size()));
     }
   }
   return members;

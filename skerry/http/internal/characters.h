@@ -103,4 +103,16 @@ constexpr int hex_value(char character) {
   return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
 }
 
+/// Removes the text up to the first comma outside quotes, and returns it trimmed (RFC 9110 section 5.6).
+inline std::string_view take_list_member(std::string_view& list) {
+  std::size_t end = 0;
+  for (bool is_quoted = false; end < list.size() && (is_quoted || list[end] != ','); ++end) {
+    if (list[end] == '"') is_quoted = !is_quoted;
+    if (is_quoted && list[end] == '\\') ++end;
+  }
+  const std::string_view member = list.substr(0, end);
+  list.remove_prefix(end < list.size() ? end + 1 : list.size());
+  return trim(member);
+}
+
 }  // namespace skerry::http::internal
