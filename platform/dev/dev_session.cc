@@ -123,12 +123,22 @@ Task<hosts::HostReport> DevSession::describe_host() {
 // The groups so far are those about this host alone.
 void DevSession::join_hosts(PlatformOptions& platform) {
   const DevOptions& options = settings_.options;
-  hosts_ = std::make_shared<hosts::Hosts>(
-      hosts::HostsOptions{options.host_name, options.host_address, options.service_token, terminal_,
-                          [this] { return describe_host(); }, platform.dashboard.groups});
-  platform.hosts = hosts_;
+  const bool has_address = !options.host_address.empty();
+  if (!has_address && !(options.is_production && settings_.project.platform.etcd && edition::has("run.known_hosts")))
+    return;
+  std::string name = options.host_name;
+  if (!has_address) {
+    // One machine may then run several.
+    std::error_code ignored;
+    name +=
+        "-" + hosts::short_checksum(backup::sha256_of(std::filesystem::canonical(settings_.data, ignored).string()));
+  }
+  hosts_ = std::make_shared<hosts::Hosts>(hosts::HostsOptions{name, options.host_address, options.service_token,
+                                                              terminal_, [this] { return describe_host(); },
+                                                              platform.dashboard.groups});
+  if (has_address) platform.hosts = hosts_;
   platform.dashboard.groups.push_back(hosts_);
-  supervisor_.share_locks([this](std::string name) { return hosts_->claim(std::move(name)); });
+  supervisor_.share_locks([this](std::string lock) { return hosts_->claim(std::move(lock)); });
 }
 
 Task<> DevSession::issue_identities(Scope* scope, PlatformOptions* platform) {
@@ -145,9 +155,10 @@ Task<> DevSession::start(Scope& scope) {
   co_await store_service_token(settings_.data, settings_.options.service_token);
   PlatformOptions platform = platform_options();
   if (settings_.project.mtls) co_await issue_identities(&scope, &platform);
-  if (!settings_.options.host_address.empty()) join_hosts(platform);
+  join_hosts(platform);
   platform_ = co_await Platform::start(std::move(platform));
-  if (hosts_ != nullptr || !settings_.options.admin.empty()) platform_->readiness().add("serving", is_serving_);
+  if (!settings_.options.host_address.empty() || !settings_.options.admin.empty())
+    platform_->readiness().add("serving", is_serving_);
   if (hosts_ != nullptr)
     run_beside(scope, [this] { return hosts_->run(platform_->etcd_client(), platform_->endpoints().admin); });
   supervisor_.follow(

@@ -77,7 +77,7 @@ class DevSession {
   const std::shared_ptr<ProjectFollower> follower_;
   const std::shared_ptr<Upgrader> upgrader_;
   ServiceManager manager_;
-  std::shared_ptr<hosts::Hosts> hosts_;  // with --host-address
+  std::shared_ptr<hosts::Hosts> hosts_;  // null unless other hosts may share the registry
   /// For /ready: the startup is complete, and no stop has begun.
   const Live<bool> is_serving_{false};
   bool was_killed_ = false;

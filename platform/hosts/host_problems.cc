@@ -3,6 +3,7 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <functional>
 #include <set>
 #include <utility>
@@ -28,8 +29,15 @@ Problem absence_of(const HostStatus& host) {
           .title = fmt::format("The host {} {}", host.name, is_lost ? "is lost" : "does not answer"),
           .cause = is_lost
                        ? fmt::format("{} has left the registry without stopping; check the machine and its network; {}",
-                                     host.address, forget)
+                                     host.address.empty() ? "it" : host.address, forget)
                        : host.reason};
+}
+
+Problem lack_of_address(const HostStatus& host) {
+  return {
+      .id = "host/no-address/" + host.name,
+      .title = fmt::format("The host {} runs without --host-address", host.name),
+      .cause = "the other hosts have one, and share neither telemetry nor alerts with it; restart it with that flag"};
 }
 
 // A service's problem keeps its id, so that the same one on several hosts is one.
@@ -98,8 +106,11 @@ void add_differences(const std::vector<HostStatus>& hosts, std::vector<Problem>&
 
 std::vector<Problem> problems_of(const std::vector<HostStatus>& hosts) {
   std::vector<Problem> found;
+  const bool has_addresses = std::ranges::any_of(hosts, [](const HostStatus& one) { return !one.address.empty(); });
   for (const HostStatus& host : hosts) {
-    if (host.is_this) continue;
+    const bool is_up = host.state == HostState::kUp;
+    if (is_up && has_addresses && host.address.empty()) found.push_back(lack_of_address(host));
+    if (host.is_this || (is_up && !host.report)) continue;
     if (!host.report) {
       found.push_back(absence_of(host));
       continue;

@@ -31,6 +31,17 @@ TEST(HostProblems, a_host_that_stops_answering_and_is_then_lost_is_one_problem) 
   EXPECT_EQ(problems_of(hosts).at(0).severity, Severity::kWarning);
 }
 
+TEST(HostProblems, the_lack_of_an_address_counts_only_beside_a_host_that_has_one) {
+  std::vector<HostStatus> hosts = three_equal_hosts();
+  hosts[1].report.reset();
+  EXPECT_TRUE(problems_of(hosts).empty());
+  hosts[0].address = "10.0.0.1";
+  hosts[2].address = "10.0.0.3";
+  const auto found = problems_of(hosts);
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].title, "The host b runs without --host-address");
+}
+
 TEST(HostProblems, a_difference_names_who_has_what) {
   std::vector<HostStatus> hosts = three_equal_hosts();
   hosts[2].report =

@@ -40,6 +40,7 @@ BOOST_DESCRIBE_ENUM(HostState, kUp, kUnreachable, kLost, kStopped)
 
 struct HostStatus {
   std::string name;
+  /// Empty without --host-address.
   std::string address = {};
   HostState state = HostState::kUp;
   /// Why it is unreachable.
@@ -48,7 +49,7 @@ struct HostStatus {
   bool sends_alerts = false;
   /// The exports of telemetry that it has missed in the last minutes, because too many waited for it.
   std::uint64_t missed_exports = 0;
-  /// Set if it is up.
+  /// Set for this host, and for another that is up if both have an address.
   std::optional<HostReport> report = {};
   /// Why it does not take this host's silences, notifications or telemetry.
   std::string send_failure = {};

@@ -40,7 +40,7 @@ Task<std::vector<dashboard::Problem>> problems_or_failure(std::shared_ptr<dashbo
 Hosts::Hosts(HostsOptions options) : options_(std::move(options)), worker_(*Worker::current()) {}
 
 Task<> Hosts::run(std::shared_ptr<skerry::etcd::Client> registry, std::string url) {
-  const HostRecord own{options_.name, options_.address, std::move(url)};
+  const HostRecord own{options_.name, options_.address, options_.address.empty() ? "" : std::move(url)};
   co_await race(membership_.run(std::move(registry), own), with_scope([this](Scope& scope) { return follow(scope); }),
                 keep_checking_contact(), leaving_.wait());
 }
@@ -54,7 +54,7 @@ Task<> Hosts::leave() {
 Task<> Hosts::send_last_copies() {
   for (const auto known = membership_.hosts(); const auto& [name, host] : known) {
     const std::shared_ptr<Peer> peer = peer_named(name);
-    if (peer != nullptr && host.joined_at != 0) co_await peer->send(host, collector_);
+    if (peer != nullptr && host.is_callable()) co_await peer->send(host, collector_);
   }
 }
 
@@ -62,6 +62,7 @@ Task<> Hosts::follow(Scope& scope) {
   for (;; co_await sleep(kHostsInterval)) {
     const std::map<std::string, KnownHost> known = membership_.hosts();
     note_changes(known);
+    if (options_.address.empty()) continue;
     const std::chrono::nanoseconds outside = membership_.time_outside();
     membership_.set_fails_to_notify(collector_->fails_to_notify());
     if (outside.count() == 0) {
@@ -71,7 +72,7 @@ Task<> Hosts::follow(Scope& scope) {
     if (outside >= kTimeUntilAllSend) sends_alerts_ = true;
     std::map<std::string, std::shared_ptr<Peer>> peers;
     for (const auto& [name, host] : known) {
-      if (name == options_.name) continue;
+      if (name == options_.name || host.record.url.empty()) continue;
       std::shared_ptr<Peer>& peer = peers[name] = peer_named(name);
       if (peer != nullptr) continue;
       peer = std::make_shared<Peer>(options_.token, options_.name);
@@ -111,7 +112,7 @@ void Hosts::note_changes(const std::map<std::string, KnownHost>& known) {
                                          : state == HostState::kUp ? "is back"
                                                                    : "has stopped");
     // The log is shared, and the timeline needs it once.
-    if (membership_.eldest() == options_.name) {
+    if (options_.address.empty() || membership_.eldest() == options_.name) {
       options_.terminal->note_change({is_lost ? "crash" : "restart"}, {}, text, is_lost ? Tone::kError : Tone::kPlain);
     } else {
       options_.terminal->say(text);
@@ -124,7 +125,7 @@ Task<> Hosts::keep_sending(std::string name, std::shared_ptr<Peer> peer) {
     co_await sleep(kHostsInterval);
     if (peer_named(name) != peer) co_return;
     const KnownHost host = membership_.hosts()[name];
-    if (host.joined_at != 0) co_await peer->send(host, collector_);
+    if (host.is_callable()) co_await peer->send(host, collector_);
   }
 }
 
@@ -195,13 +196,14 @@ Task<HostReport> Hosts::own_report(bool with_problems) {
 Task<HostStatus> Hosts::status_of(KnownHost host) {
   const std::string& name = host.record.name;
   HostStatus status{.name = name, .address = host.record.address, .is_this = name == options_.name};
-  status.sends_alerts = status.is_this ? sends_alerts() : membership_.is_sender(name);
+  const bool sends_its_own = status.address.empty() && (status.is_this || host.joined_at != 0);
+  status.sends_alerts = sends_its_own || (status.is_this ? sends_alerts() : membership_.is_sender(name));
   if (status.is_this) {
     status.report = co_await own_report(false);
     co_return std::move(status);
   }
   status.state = state_in_registry(host);
-  if (status.state != HostState::kUp) co_return std::move(status);
+  if (status.state != HostState::kUp || status.address.empty() || options_.address.empty()) co_return std::move(status);
   std::shared_ptr<Peer> peer = peer_named(name);
   if (peer == nullptr) peer = std::make_shared<Peer>(options_.token, options_.name);
   status.missed_exports = peer->missed();
@@ -258,8 +260,9 @@ Task<std::vector<dashboard::Problem>> Hosts::find_problems() {
                      .severity = dashboard::Severity::kCritical,
                      .title = fmt::format("The host {} reaches neither the registry nor another host", options_.name),
                      .cause = fmt::format("check the network of {}", options_.address)});
-  } else if (const Result<>& trouble = membership_.trouble();
-             !trouble && membership_.time_outside() >= kTimeUntilAllSend) {
+  } else if (const Result<>& trouble = membership_.trouble(); !trouble &&
+                                                              membership_.time_outside() >= kTimeUntilAllSend &&
+                                                              (!options_.address.empty() || all.hosts.size() > 1)) {
     found.push_back({.id = "host/outside/" + options_.name,
                      .title = fmt::format("The host {} cannot join the others", options_.name),
                      .cause = trouble.error().message()});

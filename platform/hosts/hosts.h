@@ -25,6 +25,7 @@ namespace skerry::platform::hosts {
 
 struct HostsOptions {
   std::string name;
+  /// Empty without --host-address: the host then calls no other, and serve_peers() is not used.
   std::string address;
   /// The service token.
   std::string token;

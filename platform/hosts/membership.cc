@@ -163,6 +163,10 @@ Task<std::shared_ptr<const void>> Membership::claim(std::string name) {
 
 Task<> Membership::announce_stop() {
   if (lease_ == 0) co_return;
+  if (own_.address.empty()) {
+    (void)co_await registry_->remove(host_key("known", own_.name));
+    co_return;
+  }
   HostRecord stopped = own_;
   stopped.has_stopped = true;
   (void)co_await registry_->put(host_key("known", own_.name), to_json(stopped));
@@ -192,7 +196,7 @@ std::map<std::string, KnownHost> Membership::hosts() const {
 std::string Membership::eldest() const {
   KnownHost first;
   for (const auto& [name, host] : hosts()) {
-    if (host.joined_at != 0 && (first.joined_at == 0 || host.joined_at < first.joined_at)) first = host;
+    if (host.is_callable() && (first.joined_at == 0 || host.joined_at < first.joined_at)) first = host;
   }
   return first.record.name;
 }
@@ -203,7 +207,7 @@ bool Membership::is_sender(const std::string& name) const {
   if (own == all.end() || own->second.joined_at == 0) return false;
   return std::ranges::all_of(all, [&](const auto& other) {
     const KnownHost& host = other.second;
-    return host.joined_at == 0 || host.joined_at >= own->second.joined_at || host.record.fails_to_notify;
+    return !host.is_callable() || host.joined_at >= own->second.joined_at || host.record.fails_to_notify;
   });
 }
 

@@ -22,6 +22,7 @@ namespace skerry::platform::hosts {
 
 struct HostRecord {
   std::string name;
+  /// Empty, as is `url`, without --host-address. Such a host shares only the locks, and is not known after a stop.
   std::string address = {};
   /// Of its admin listener.
   std::string url = {};
@@ -36,6 +37,8 @@ struct KnownHost {
   /// Both are zero while it is away. The lease is new after each restart.
   skerry::etcd::Revision joined_at = 0;
   skerry::etcd::LeaseId lease = 0;
+
+  bool is_callable() const { return joined_at != 0 && !record.url.empty(); }
 };
 
 /// Use only on the worker that created it.
@@ -48,7 +51,7 @@ class Membership {
 
   /// As last heard, by name.
   std::map<std::string, KnownHost> hosts() const;
-  /// The host that has been there longest. Empty if none is known to be.
+  /// Of the hosts with an address, the one that has been there longest. Empty if none is known to be.
   std::string eldest() const;
   /// Whether it is the eldest, or all elder hosts fail to notify.
   bool is_sender(const std::string& name) const;

@@ -185,6 +185,36 @@ class Hosts(SeveralHosts):
             one.wait_for_line("ready")
         self.assertEqual((self.folder / "turns").read_text().split(), ["in", "out", "in", "out"])
 
+    def test_hosts_without_an_address_take_the_locks_and_miss_each_other(self):
+        script = "echo in >>../turns; until test -e ../go; do sleep 0.05; done; echo out >>../turns"
+        self.project["services"].append({"name": "migrate", "command": script, "once": True})
+        a, b = self.without_address("a"), self.without_address("b")
+        for one in (a, b):
+            self.addCleanup(one.start().__exit__)
+            wait_until("the first runs", (self.folder / "turns").exists)
+        b.process.wait_for(r"waits for its turn: the host \S+ has the lock")
+        (self.folder / "go").touch()
+        for one in (a, b):
+            one.wait_for_line("ready")
+        self.assertEqual((self.folder / "turns").read_text().split(), ["in", "out", "in", "out"])
+
+        name = next(host["name"] for host in b.api("/api/hosts")["hosts"] if host["is_this"])
+        b.kill()
+        a.wait_for_problem(f"The host {name} is lost")
+        with self.without_address("b") as again:
+            wait_until("it is back", lambda: a.states()[name] == "up")
+            self.assertEqual(again.stop(), 0)
+        wait_until("it is forgotten", lambda: name not in a.states())
+
+    def test_a_host_that_lacks_its_address_is_reported_and_keeps_no_alerts_back(self):
+        with self.without_address("a") as eldest:
+            wait_until("it has joined", lambda: len(etcdctl(self.etcd.url, "get", "--prefix", "/skerry/hosts/live")) > 0)
+            b = self.host("b")
+            name = next(host["name"] for host in eldest.api("/api/hosts")["hosts"] if host["is_this"])
+            for one in (eldest, b):
+                one.wait_for_problem(f"The host {name} runs without --host-address")
+            wait_until("both send", lambda: [one["sends_alerts"] for one in b.api("/api/hosts")["hosts"]] == [True] * 2)
+
     def test_a_host_that_comes_back_to_a_taken_lock_says_so(self):
         a, b = self.two()
         release = ("ctl", "release", "web", "--env", "SIZE=5", "--manual", *AT_ONCE, "--data")

@@ -79,6 +79,10 @@ class SeveralHosts(Standalone):
         options = ("--host-address", ADDRESSES[name], "--output", "text", *options)
         return Host(folder / "skerry.yaml", EndToEnd.binaries, options, folder / "data", VARIABLES, "run")
 
+    def without_address(self, name):
+        project = self.prepare(name).project
+        return Host(project, EndToEnd.binaries, ("--output", "text"), project.parent / "data", VARIABLES, "run")
+
     def host(self, name, *options, **changes):
         return self.enterContext(self.prepare(name, *options, **changes))
 

@@ -83,7 +83,8 @@ std::string hosts_table(const std::vector<platform::hosts::HostStatus>& hosts) {
     std::vector<std::string> notes{host.is_this ? "this host" : "", host.sends_alerts ? "sends the alerts" : "",
                                    host.reason};
     std::erase(notes, "");
-    table.add({host.name, host.address, host_state_text(host), host.report ? fmt::format("{}/{}", ready, desired) : "-",
+    table.add({host.name, host.address.empty() ? "-" : host.address, host_state_text(host),
+               host.report ? fmt::format("{}/{}", ready, desired) : "-",
                platform::hosts::short_checksum(report.project), report.version,
                fmt::format("{}", fmt::join(notes, "; "))});
   }

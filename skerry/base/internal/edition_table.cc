@@ -260,6 +260,9 @@ constexpr Change kChanges[] = {
     {k2027, kPlatform, "run.last_good",
      "`skerry run` keeps the last version of the project that worked. It serves when the current one cannot start, or "
      "has taken a service down."},
+    {k2027, kPlatform, "run.known_hosts",
+     "Each `skerry run` on an external etcd is a host there, also without `--host-address`: `once` commands and "
+     "releases take a lock, and a lost one is a problem."},
     {k2027, kPlatform, "supervisor.creates_data", "A `command` finds its folder in `SKERRY_DATA` created."},
     {k2027, kPlatform, "supervisor.no_arguments",
      "A `program` gets its id only in `SKERRY_INSTANCE`, without the arguments `--instance ID`."},
