@@ -300,8 +300,9 @@ bool PostgresRelay::approach_commit(Client& client) {
 void PostgresRelay::submit(Client& client) {
   PostgresRequest& request = client.requests.front();
   const auto changes_schema = [](const PostgresCall& call) { return call.statement->changes_schema; };
-  client.has_utility |= std::ranges::any_of(
-      request.calls, [](const PostgresCall& call) { return call.statement->text.kind == pg::StatementKind::kUtility; });
+  client.may_create |= std::ranges::any_of(request.calls, [](const PostgresCall& call) {
+    return call.statement->text.kind == pg::StatementKind::kUtility && call.statement->text.operation != "SET";
+  });
   if (std::ranges::any_of(request.calls, changes_schema)) {
     prepare_all();
     client.changes_schema = true;
@@ -438,7 +439,7 @@ void PostgresRelay::end_request(Client& client) {
 
 void PostgresRelay::end_transaction(Client& client) {
   if (std::exchange(client.changes_schema, false)) monitor().forget_statements();
-  if (std::exchange(client.has_utility, false)) {
+  if (std::exchange(client.may_create, false)) {
     missing_.clear();
     hidden_writes_.forget_functions();
   }

@@ -64,7 +64,7 @@ class PostgresRelay {
     /// Of the open transaction.
     bool has_committed = false;
     bool may_notify = false;
-    bool has_utility = false;
+    bool may_create = false;
     bool changes_schema = false;
     /// The relay has opened a transaction, for the snapshot of a replica.
     bool is_wrapped = false;
