@@ -24,7 +24,7 @@ set(SKERRY_HEADERS_platform ${SKERRY_HEADERS_network}
 # The folders whose code no request, event or sample passes through. An optimised build compiles them for size, which
 # takes a quarter less time.
 set(SKERRY_RARELY_RUN cmd/skerry skerry/config skerry/nacos skerry/schedule skerry/testing "skerry/[a-z]+/testing"
-  "platform/(backup|check|dashboard|deploy|dev|hosting|identity|image|mcp|migration|operations|project|release)"
+  "platform/(backup|check|dashboard|data_move|deploy|dev|hosting|identity|image|mcp|operations|project|release)"
   "platform/(database|scaling|settings|supervisor|collector/alerts|collector/profiles)" tests/conformance)
 list(JOIN SKERRY_RARELY_RUN "|" SKERRY_RARELY_RUN)
 
@@ -35,7 +35,7 @@ function(skerry_choose_headers result)
     OR folder MATCHES "^(skerry/(base|disk|async)|cmd/protoc|bench|tests/conformance/grpc)")
     set(${result} standard PARENT_SCOPE)
   elseif(folder MATCHES "^(skerry/(events|saga|queue|schedule|service|testing)|examples|tests/e2e)"
-    OR folder MATCHES "^platform/(operations|simulator)")
+    OR folder MATCHES "^platform/(operations|simulator_engine)")
     set(${result} service PARENT_SCOPE)
   elseif(folder MATCHES "^(platform|cmd/skerry)")
     set(${result} platform PARENT_SCOPE)

@@ -15,7 +15,7 @@ skerry_library(cmd
        backup/backup_commands.cc migrate/migrate_command.cc db/db_command.cc
        await/await_command.cc image/image_command.cc simulate/simulate_command.cc
   DEPS skerry::cmd_ctl skerry::platform_collector skerry::platform_dashboard skerry::platform_deploy
-       skerry::platform_image skerry::platform_migration skerry::platform_simulation_launcher skerry::platform_database
+       skerry::platform_image skerry::platform_data_move skerry::platform_simulation_launcher skerry::platform_database
        skerry::platform_dev skerry::platform_etcd skerry::platform_gateway skerry::platform_hosting
        skerry::platform_kafka skerry::platform_mcp skerry::platform_operations skerry::platform_project
        skerry::platform_settings skerry::platform_sidecar skerry::platform_check skerry::platform_backup CLI11::CLI11)

@@ -17,7 +17,7 @@ skerry_library(events
        subscriber/database_check.cc telemetry/flow.cc telemetry/metrics.cc telemetry/span.cc bus/memory_bus.cc
        bus/missing_topics.cc bus/subscriptions.cc service_bus.cc subscriber/plain_record.cc replays.cc
        replay/publishing_guard.cc subscriber/replay_control.cc replay/replay_format.cc subscriber/retry_gate.cc
-       subscriber/retry_queue.cc dead_letters/retry_topic.cc schedule/schedule.cc schema.cc schemas.cc
+       subscriber/retry_queue.cc dead_letters/retry_topic.cc delayed/schedule.cc schema.cc schemas.cc
        schema/schema_check.cc internal/contract.cc internal/schema_fields.cc bus/pruning.cc
        dead_letters/letter_format.cc internal/resolutions.cc
        internal/waiting_events.cc schema/schema_topic.cc subscriber/data_fit.cc
@@ -31,7 +31,7 @@ skerry_library(events
         outbox/relay_test.cc subscriber/dead_letter_test.cc subscriber/keyed_dispatcher_test.cc subscriber/model_test.cc
         subscriber/offset_tracker_test.cc subscriber/ordered_delivery_test.cc subscriber/ordering_guard_test.cc
         subscriber/ordering_test.cc subscriber/span_test.cc subscriber/subscriber_test.cc testing/simulated_kafka.cc
-        replay/replay_test.cc subscriber/retry_test.cc schedule/schedule_test.cc schema_test.cc
+        replay/replay_test.cc subscriber/retry_test.cc delayed/schedule_test.cc schema_test.cc
         subscriber/data_fit_test.cc subscriber/held_key_test.cc subscriber/interruption_test.cc
         internal/waiting_events_test.cc subscriber/checkpoints_test.cc internal/moved_events_test.cc
         subscriber/batch_test.cc subscriber/conflict_test.cc

@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "skerry/durable/internal/agenda.h"
+#include "skerry/events/delayed/schedule.h"
 #include "skerry/events/outbox/relay.h"
 #include "skerry/events/outbox/retry_requests.h"
 #include "skerry/events/outbox/store.h"
 #include "skerry/events/replay/publishing_guard.h"
-#include "skerry/events/schedule/schedule.h"
 #include "skerry/events/telemetry/metrics.h"
 #include "skerry/events/telemetry/span.h"
 #include "skerry/telemetry/telemetry.h"

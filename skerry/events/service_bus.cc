@@ -11,7 +11,7 @@
 #include "skerry/events/bus/state.h"
 #include "skerry/events/bus/subscriptions.h"
 #include "skerry/events/bus/transport.h"
-#include "skerry/events/schedule/schedule.h"
+#include "skerry/events/delayed/schedule.h"
 #include "skerry/kafka/internal/partitioner.h"
 #include "skerry/telemetry/log.h"
 

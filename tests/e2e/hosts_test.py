@@ -208,7 +208,7 @@ class Hosts(SeveralHosts):
 
     def test_a_host_that_lacks_its_address_is_reported_and_keeps_no_alerts_back(self):
         with self.without_address("a") as eldest:
-            wait_until("it has joined", lambda: len(etcdctl(self.etcd.url, "get", "--prefix", "/skerry/hosts/live")) > 0)
+            wait_until("it has joined", lambda: etcdctl(self.etcd.url, "get", "--prefix", "/skerry/hosts/live").strip())
             b = self.host("b")
             name = next(host["name"] for host in eldest.api("/api/hosts")["hosts"] if host["is_this"])
             for one in (eldest, b):

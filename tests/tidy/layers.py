@@ -63,9 +63,9 @@ PLATFORM: dict[str, set[str]] = {
     "backup": {"child", "etcd", "kafka", "dashboard", "terminal", "supervisor", "project", "settings"},
     "release": {"child", "collector", "dashboard", "terminal", "hosting", "settings", "project", "supervisor",
                 "backup", "image"},
-    "migration": {"child", "etcd", "kafka", "supervisor", "backup", "release"},
+    "data_move": {"child", "etcd", "kafka", "supervisor", "backup", "release"},
     "hosts": {"collector", "dashboard", "terminal", "supervisor"},
-    "simulator": {"child", "etcd", "gateway", "kafka", "hosting", "project"},
+    "simulator_engine": {"child", "etcd", "gateway", "kafka", "hosting", "project"},
     "dev": SERVERS | {"child", "terminal", "hosting", "project", "identity", "operations", "supervisor", "backup",
                       "check", "release", "hosts"},
     "database": {"child", "project", "supervisor", "backup", "dev"},
@@ -78,8 +78,8 @@ CONFINED = {
     "boost/asio": ("skerry/async/", "skerry/net/", "skerry/sim/"),
     "nghttp2/": ("skerry/http/",),
     "librdkafka/": ("skerry/kafka/",),
-    "sqlite3.h": ("skerry/sql/", "platform/backup/sqlite_snapshot.cc", "platform/migration/database/sqlite_file.cc",
-                  "platform/simulator/"),
+    "sqlite3.h": ("skerry/sql/", "platform/backup/sqlite_snapshot.cc", "platform/data_move/database/sqlite_file.cc",
+                  "platform/simulator_engine/"),
     "libpq-fe.h": ("skerry/sql/",),
 }
 
@@ -116,7 +116,7 @@ def reason_against(file, target):
         return None
     if there == ("skerry", "service") and file.path.startswith(SERVICES):
         return None
-    if source == ("platform", "simulator") and there[0] == "skerry":
+    if source == ("platform", "simulator_engine") and there[0] == "skerry":
         return None
     if there in (("skerry", "sim"), ("skerry", "testing")) and file.is_test:
         return None

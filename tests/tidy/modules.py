@@ -26,7 +26,7 @@ def reason_against(file: File, target: File) -> str | None:
     if target.visibility == "internal" or file.path.startswith(("tests/", "bench/")):
         return None
     # It takes the place of that module's servers.
-    if file.path.startswith("platform/simulator/servers/") and target.path.startswith("skerry/sql/"):
+    if file.path.startswith("platform/simulator_engine/servers/") and target.path.startswith("skerry/sql/"):
         return None
     if folder_of(file.path) != folder_of(target.path):
         return "this header is private to its module; move what other modules need to internal/"

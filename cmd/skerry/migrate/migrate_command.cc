@@ -4,8 +4,8 @@
 #include <csignal>
 #include <cstdio>
 
+#include "platform/data_move/data_move.h"
 #include "platform/hosting/stop_signals.h"
-#include "platform/migration/migration.h"
 #include "platform/settings/setting_types.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
@@ -15,10 +15,10 @@
 namespace skerry::cmd {
 namespace {
 
-namespace migration = platform::migration;
+namespace data_move = platform::data_move;
 
-Result<migration::MigrationOptions> migration_options(const MigrateCommand& command) {
-  migration::MigrationOptions options{
+Result<data_move::MigrationOptions> migration_options(const MigrateCommand& command) {
+  data_move::MigrationOptions options{
       .targets = command.targets, .dry_run = command.dry_run, .replaces_rows = command.replaces_rows};
   const Result<std::chrono::milliseconds> timeout = platform::parse_duration_setting(command.timeout);
   if (!timeout || *timeout < std::chrono::seconds(1) || *timeout > std::chrono::hours(1)) {
@@ -46,7 +46,7 @@ Task<> until_interrupted(SignalSet& signals) {
 }  // namespace
 
 int run_migrate(const MigrateCommand& command) {
-  Result<migration::MigrationOptions> options = migration_options(command);
+  Result<data_move::MigrationOptions> options = migration_options(command);
   Result<platform::DevSettings> settings = platform::combine_settings(
       platform::read_project_file(command.system.project_file), command.system, platform::this_environment());
   if (!options || !settings) {
@@ -58,12 +58,12 @@ int run_migrate(const MigrateCommand& command) {
   std::signal(SIGCHLD, SIG_DFL);
   std::signal(SIGPIPE, SIG_IGN);
   bool is_printed = true;
-  const migration::Report report{
+  const data_move::Report report{
       .line = [&is_printed](const std::string& text) { is_printed = print_to(stdout, "{}\n", text) && is_printed; },
       .note = [](const std::string& text) { print_to(stderr, "warning: {}\n", text); }};
   Runtime runtime({.workers = 1});
   const Result<> outcome = runtime.run(
-      [&] { return race(until_interrupted(signals), migration::migrate(*std::move(settings), *options, report)); });
+      [&] { return race(until_interrupted(signals), data_move::migrate(*std::move(settings), *options, report)); });
   if (outcome) return is_printed ? 0 : 1;
   print_to(stderr, "skerry migrate: {}\n", outcome.error().message());
   if (outcome.error().code() == Code::kInvalidArgument) return 2;

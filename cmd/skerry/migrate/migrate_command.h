@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/migration/platform_line.h"
+#include "platform/data_move/platform_line.h"
 #include "platform/supervisor/dev_options.h"
 
 namespace skerry::cmd {
@@ -14,7 +14,7 @@ namespace skerry::cmd {
 struct MigrateCommand {
   /// The project file, the data directory, and the settings for TLS and Kafka's clients.
   platform::DevOptions system = {.project_file = "skerry.yaml"};
-  platform::migration::Targets targets = {};
+  platform::data_move::Targets targets = {};
   bool dry_run = false;
   bool replaces_rows = false;
   /// SERVICE=SCHEMA

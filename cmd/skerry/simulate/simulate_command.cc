@@ -3,7 +3,7 @@
 
 #include <sched.h>
 
-#include "platform/simulator/launcher.h"
+#include "platform/simulator_engine/launcher.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/standard_streams.h"

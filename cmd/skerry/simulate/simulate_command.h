@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "platform/simulator/request.h"
+#include "platform/simulator_engine/request.h"
 
 namespace skerry::cmd {
 

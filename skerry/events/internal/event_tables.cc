@@ -2,10 +2,10 @@
 #include "skerry/events/internal/event_tables.h"
 
 #include "skerry/events/bus/dead_letter_writer.h"
+#include "skerry/events/delayed/schedule.h"
 #include "skerry/events/inbox.h"
 #include "skerry/events/outbox/retry_requests.h"
 #include "skerry/events/outbox/store.h"
-#include "skerry/events/schedule/schedule.h"
 #include "skerry/events/subscriber/attempts.h"
 #include "skerry/events/subscriber/checkpoints.h"
 #include "skerry/events/subscriber/database_check.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the simulator of whole systems (platform/simulator) does to a Simulation from outside its tasks.
+// What the simulator of whole systems (platform/simulator_engine) does to a Simulation from outside its tasks.
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The entry points of skerry::simulator, which platform/simulator defines. They are free of GoogleTest.
+// The entry points of skerry::simulator, which platform/simulator_engine defines. They are free of GoogleTest.
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// In a simulated system, the simulator (platform/simulator/servers) takes the place of every database server.
+// In a simulated system, the simulator (platform/simulator_engine/servers) takes the place of every database server.
 #pragma once
 
 #include <chrono>
