@@ -17,6 +17,7 @@ namespace internal {
 /// The defaults that depend on the edition (docs/reference/editions.md).
 bool is_strict_by_default();
 std::string default_time_zone();
+std::size_t default_shared_reads();
 }  // namespace internal
 
 /// kMysql also stands for MariaDB. Its attribute lets a program without MySQL leave it out of a switch.
@@ -59,9 +60,9 @@ struct PostgresOptions {
   std::string time_zone = internal::default_time_zone();
   /// Schemas that are searched after DatabaseOptions::schema, such as "public" for extensions that services share.
   std::vector<std::string> shared_schemas = {};
-  /// How many reads of different callers may travel over one connection together. That saves system calls, but a slow
-  /// read delays those behind it; see "Sharing connections" in docs/build/sql.md. 1 turns it off.
-  std::size_t max_shared_reads = 1;
+  /// How many reads of different callers may travel over one connection together, which saves system calls; see
+  /// "Sharing connections" in docs/build/sql.md. 1 turns it off. It is 16 in edition 2027, except in a simulation.
+  std::size_t max_shared_reads = internal::default_shared_reads();
 };
 
 struct DatabaseOptions {

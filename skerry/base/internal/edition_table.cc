@@ -49,6 +49,9 @@ constexpr Change kChanges[] = {
     {k2027, kService, "sql.small_pools",
      "A pool starts with up to two connections, and grows when calls keep waiting. It closes the further ones after 10 "
      "s without use."},
+    {k2027, kService, "sql.shared_reads",
+     "Quick reads that start together share a connection to PostgreSQL. One that holds up the others is cancelled, and "
+     "runs again alone."},
     {k2027, kService, "sql.server_keepalives",
      "PostgreSQL drops the connections of a lost machine after 30 s, unless the server or the URL sets other "
      "keepalives."},

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/shared_reads.h"
 
+#include <algorithm>
 #include <deque>
 
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/sql/pool/call_span.h"
 #include "skerry/sql/postgres/error.h"
@@ -17,7 +19,9 @@ namespace skerry::sql::internal::postgres {
 struct SharedReads::KnownStatement {
   explicit KnownStatement(std::string_view sql) : text(scan_statement(sql)) {}
 
-  void note_duration(std::chrono::nanoseconds duration) {
+  void note_duration(std::chrono::nanoseconds duration, bool is_first) {
+    // The time of a convoy's first read includes the network's, so it only shows how long the work takes at most.
+    if (const std::chrono::nanoseconds known = work; !is_first || duration < known) work = (3 * known + duration) / 4;
     if (duration > kQuickRead) {
       quick_runs = 0;
     } else if (!is_quick()) {
@@ -28,6 +32,8 @@ struct SharedReads::KnownStatement {
 
   const StatementText text;
   std::atomic<int> quick_runs{0};
+  // The server's time for one run, as a moving average.
+  std::atomic<std::chrono::nanoseconds> work{kQuickRead};
 };
 
 // Stands between the session and the caller's taker, which ends with the caller.
@@ -69,12 +75,18 @@ struct SharedReads::Convoy {
     }
   }
 
+  bool has_waiters_behind_running() const {
+    return std::ranges::any_of(
+        reads, [this](const Read& read) { return &read != running && !read.answered.is_set() && !read.is_abandoned; });
+  }
+
   std::deque<Read> reads;
+  std::chrono::nanoseconds expected_work{0};
   std::size_t callers = 0;
   // Set if all callers have left, and one of them without its answer.
   Event deserted;
   bool has_abandoned_read = false;
-  // Set once the answer to some read is of no use.
+  // Set once the answer to some read is of no use, or a read has stalled.
   Event troubled;
   // Null unless the server is at work.
   Session* session = nullptr;
@@ -85,6 +97,9 @@ struct SharedReads::Convoy {
   std::string host;
   std::uint16_t port = 0;
 };
+
+SharedReads::SharedReads(std::shared_ptr<SessionPool> pool, std::size_t max_reads)
+    : pool_(std::move(pool)), max_reads_(max_reads), has_guards_(edition::has("sql.shared_reads")) {}
 
 std::shared_ptr<SharedReads::KnownStatement> SharedReads::shareable(const Call& call) {
   if (call.timeout || is_behind_pooler_) return nullptr;
@@ -113,7 +128,10 @@ std::shared_ptr<SharedReads::Convoy> SharedReads::start_convoy() {
 std::shared_ptr<SharedReads::Convoy> SharedReads::boarding_convoy() {
   const std::lock_guard lock(mutex_);
   std::shared_ptr<Convoy>& convoy = boarding_[Worker::current()];
-  if (convoy == nullptr || convoy->reads.size() == max_reads_ || convoy->deserted.is_set()) convoy = start_convoy();
+  if (convoy == nullptr || convoy->reads.size() == max_reads_ || convoy->deserted.is_set() ||
+      (has_guards_ && convoy->expected_work >= kMaxConvoyWork)) {
+    convoy = start_convoy();
+  }
   return convoy;
 }
 
@@ -128,6 +146,7 @@ Task<std::vector<Row>> SharedReads::fetch(Call call, Fetch alone) {
   if (statement == nullptr) co_return co_await alone(std::move(call));
   co_await skerry::internal::EndIfCancelled();
   const std::shared_ptr<Convoy> convoy = statement->is_quick() ? boarding_convoy() : start_convoy();
+  convoy->expected_work += statement->work.load();
   Read& read = convoy->reads.emplace_back(std::move(call), std::move(statement));
   co_await wait_for_answer(convoy.get(), &read);
   if (read.panic) std::rethrow_exception(read.panic);
@@ -160,14 +179,18 @@ Task<> SharedReads::wait_for_answer(Convoy* convoy, Read* read) {
   co_await read->answered.wait();
 }
 
-// Ends when the convoy is deserted. Until then, it keeps a read that is of no use from holding up those behind it, as
-// one that waits for a lock would.
-Task<> SharedReads::watch_for_trouble(Convoy* convoy) {
-  co_await convoy->troubled.wait();
+// Ends when the convoy is deserted. Until then, it keeps a read from holding up those behind it, as one that waits for
+// a lock would. Without the guards, it only does so if that read is of no use.
+Task<> SharedReads::watch_for_trouble(Convoy* convoy) const {
   for (;;) {
+    const bool may_stall = has_guards_ && (convoy->session == nullptr || convoy->has_waiters_behind_running());
+    if (!may_stall) co_await convoy->troubled.wait();
     const Read* read = convoy->running;
-    if (co_await with_timeout(kQuickRead, convoy->deserted.wait()).result()) co_return;
-    if (read == nullptr || read != convoy->running || (!read->is_abandoned && !read->is_too_large)) continue;
+    const auto patience = convoy->troubled.is_set() ? kQuickRead : kStalledRead;
+    if (co_await with_timeout(patience, convoy->deserted.wait()).result()) co_return;
+    if (read == nullptr || read != convoy->running) continue;
+    if (!read->is_abandoned && !read->is_too_large && !(has_guards_ && convoy->has_waiters_behind_running())) continue;
+    convoy->troubled.set();
     read->statement->quick_runs = 0;
     convoy->has_cancelled = true;
     // If that fails, statement_timeout still ends the wait.
@@ -181,7 +204,7 @@ Task<> SharedReads::run(std::shared_ptr<SharedReads> self, std::shared_ptr<Convo
     self->end_boarding(*convoy);
     convoy->end_reads(Error::cancelled("cannot read from PostgreSQL while the runtime is stopping"));
   });
-  const Result<> done = co_await race(self->travel(convoy.get()), watch_for_trouble(convoy.get())).result();
+  const Result<> done = co_await race(self->travel(convoy.get()), self->watch_for_trouble(convoy.get())).result();
   self->end_boarding(*convoy);
   convoy->end_reads(done ? std::nullopt : std::optional(done.error()));
 }
@@ -221,7 +244,7 @@ Task<> SharedReads::travel(Convoy* convoy) {
     convoy->running = next != sent.end() ? *next : nullptr;
     if (convoy->running != nullptr) convoy->running->place.reset();
     const auto now = steady_now();
-    read.statement->note_duration(now - std::exchange(last_answer, now));
+    read.statement->note_duration(now - std::exchange(last_answer, now), &read == sent.front());
     // The server has rolled such a read back, so it may run again.
     read.must_go_alone = failure && (is_conflict(*failure) || failure->detail("sqlstate") == "25006" ||
                                      (convoy->has_cancelled && failure->detail("sqlstate") == "57014") ||

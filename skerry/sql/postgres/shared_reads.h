@@ -21,13 +21,16 @@ namespace skerry::sql::internal::postgres {
 /// A statement has a convoy to itself until it has been this quick so many times in a row.
 inline constexpr std::chrono::milliseconds kQuickRead{20};
 inline constexpr int kQuickReadsToShare = 10;
+/// With the edition's guards, a convoy is full once its reads are expected to take this long together.
+inline constexpr std::chrono::milliseconds kMaxConvoyWork{5};
+/// They also take a read out of its convoy if it has held up others for this long.
+inline constexpr std::chrono::milliseconds kStalledRead{100};
 
 class SharedReads : public std::enable_shared_from_this<SharedReads> {
  public:
   using Fetch = std::function<Task<std::vector<Row>>(Call)>;
 
-  SharedReads(std::shared_ptr<SessionPool> pool, std::size_t max_reads)
-      : pool_(std::move(pool)), max_reads_(max_reads) {}
+  SharedReads(std::shared_ptr<SessionPool> pool, std::size_t max_reads);
 
   /// Uses `alone` for a call that has to take the ordinary path.
   Task<std::vector<Row>> fetch(Call call, Fetch alone);
@@ -47,11 +50,12 @@ class SharedReads : public std::enable_shared_from_this<SharedReads> {
   void end_boarding(const Convoy& convoy);
   static Task<> wait_for_answer(Convoy* convoy, Read* read);
   static Task<> run(std::shared_ptr<SharedReads> self, std::shared_ptr<Convoy> convoy);
-  static Task<> watch_for_trouble(Convoy* convoy);
+  Task<> watch_for_trouble(Convoy* convoy) const;
   Task<> travel(Convoy* convoy);
 
   const std::shared_ptr<SessionPool> pool_;
   const std::size_t max_reads_;
+  const bool has_guards_;
   std::atomic<bool> is_behind_pooler_{false};
   std::mutex mutex_;
   std::unordered_map<std::string, std::shared_ptr<KnownStatement>, TextHash, std::equal_to<>> statements_;

@@ -13,6 +13,8 @@
 
 #include "skerry/async/race.h"
 #include "skerry/async/sync.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/sql/testing/captured_log.h"
 #include "skerry/testing/eventually.h"
@@ -218,6 +220,64 @@ TEST_F(SharedReads, travel_alone_behind_a_pooler) {
   prove_quick(db, {kSleep, "select 3"});
   psql("insert into t values ('a', 600)");
   EXPECT_EQ(await(together(db, {kSleep, "select 3"})), (Outcomes{"DEADLINE_EXCEEDED", "3"}));
+}
+
+class SharedReadsByDefault : public SharedReads {
+ protected:
+  // Each statement must give the server's process. With two connections, reads that start together get the same one
+  // many times in a row only if they share it.
+  void wait_until_shared(Database& db, const std::vector<std::string>& statements) {
+    const auto deadline = steady_now() + 60s;
+    for (int in_a_row = 0; in_a_row < 30;) {
+      ASSERT_LT(steady_now(), deadline) << "the reads never share a connection";
+      const Outcomes processes = await(together(db, statements));
+      in_a_row = std::set(processes.begin(), processes.end()).size() == 1 ? in_a_row + 1 : 0;
+    }
+  }
+
+  const edition::Scoped edition_{edition::Edition::k2027};
+};
+
+TEST_F(SharedReadsByDefault, a_read_that_turns_slow_runs_again_alone_and_holds_up_nobody) {
+  Database& db = open({.postgres = {.statement_timeout = 5s}});
+  psql("insert into t values ('a', 0)");
+  const Outcomes reads{"select pg_backend_pid() from t, pg_sleep(v)", "select pg_backend_pid()"};
+  wait_until_shared(db, reads);
+  psql("update t set v = 600");
+  const Outcomes outcomes = await(together(db, reads));
+  EXPECT_EQ(outcomes[0], "DEADLINE_EXCEEDED");
+  EXPECT_TRUE(parse_number<int>(outcomes[1])) << outcomes[1];
+  wait_for_sessions(0, "wait_event = 'PgSleep'");
+}
+
+TEST_F(SharedReadsByDefault, reads_of_a_locked_table_wait_side_by_side_and_all_get_their_rows) {
+  Database& db = open({.postgres = {.acquire_timeout = 1h, .statement_timeout = 1h}});
+  psql("insert into t values ('a', 0)");
+  const Outcomes reads(4, "select pg_backend_pid() from t");
+  wait_until_shared(db, reads);
+  Event locked;
+  Event unlock;
+  auto locking = start(open().transaction([&](Transaction& tx) -> Task<> {
+    co_await tx.execute("lock table t");
+    locked.set();
+    co_await unlock.wait();
+  }));
+  await(locked.wait());
+  auto reading = start(together(db, reads));
+  // Each then has its own lock_timeout.
+  wait_for_sessions(4, "wait_event_type = 'Lock'");
+  unlock.set();
+  EXPECT_TRUE(locking.get());
+  const Outcomes outcomes = reading.get().value();
+  for (const std::string& outcome : outcomes) EXPECT_TRUE(parse_number<int>(outcome)) << outcome;
+}
+
+TEST_F(SharedReadsByDefault, reads_that_keep_the_server_busy_do_not_queue_on_one_connection) {
+  Database& db = open();
+  const Outcomes reads(2, "select pg_backend_pid() from pg_sleep(0.006)");
+  prove_quick(db, {reads[0]});
+  const Outcomes processes = await(together(db, reads));
+  EXPECT_NE(processes[0], processes[1]);
 }
 
 }  // namespace
