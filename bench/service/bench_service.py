@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """An everyday service in Skerry, Go and Rust, on one PostgreSQL: requests per second of the services' processor time,
-the database's processor time, p99 at a fixed rate, and memory. Skerry has its defaults, and so traces, metrics, a
-registry and serializable transactions. Reads that share connections are measured apart.
+the database's processor time, p99 at a fixed rate, and memory. Skerry has the defaults of edition 2027, and so
+traces, metrics, a registry, serializable transactions and reads that share connections.
 """
 
 import argparse
@@ -20,8 +20,6 @@ ROUTES = {"json": Route("a small JSON object", "/json/", PRODUCTS),
           "transaction": Route("a transaction", "/transaction/", PRODUCTS, "POST"),
           "call": Route("a call and one row", "/call/", PRODUCTS),
           "cached": Route("a cached row", "/cached/", PRODUCTS // 10)}
-SHARED_ROUTES = ("row", "rows", "call")
-SHARED_READS = 16
 # The fixed rate, as a share of what the slowest program reaches.
 FIXED_RATE_SHARE = 0.4
 # The load appends a 0.
@@ -85,7 +83,7 @@ def measure_beside_slow_query(programs: Sequence[Services], options: argparse.Na
             with open_loop(services, SLOW_QUERY, SLOW_QUERIES_PER_SECOND, options.seconds):
                 quick = latency_at(services, ROUTES["row"], RATE_BESIDE_SLOW_QUERY, options.seconds)
             latency[services.name].append(quick)
-    return compare(f"shared: one row beside {SLOW_QUERY.title}: p99", "ms", latency, lower_is_better=True)
+    return compare(f"one row beside {SLOW_QUERY.title}: p99", "ms", latency, lower_is_better=True)
 
 
 def main() -> None:
@@ -94,11 +92,11 @@ def main() -> None:
     parser.add_argument("--seconds", type=int, default=2, help="of each load")
     parser.add_argument("--routes", nargs="+", choices=ROUTES, default=list(ROUTES))
     parser.add_argument("--baseline", help="another build of service_bench_skerry, as a further peer")
-    parser.add_argument("--rates-only", action="store_true", help="skip the latencies and the shared connections")
+    parser.add_argument("--rates-only", action="store_true", help="skip the latencies")
     options = parser.parse_args()
     with contextlib.ExitStack() as stack:
-        rig = Rig(stack)
-        skerry, go, rust = programs = [rig.skerry("Skerry"), rig.peer("Go"), rig.peer("Rust")]
+        rig = Rig(stack, edition="2027")
+        programs = [rig.skerry("Skerry"), rig.peer("Go"), rig.peer("Rust")]
         if options.baseline:
             programs.append(rig.skerry("baseline", program=options.baseline))
         check_answers(rig, programs)
@@ -109,12 +107,11 @@ def main() -> None:
         figures += compare("resident memory of both services", "MB", memory, lower_is_better=True)
         private = {services.name: [services.private_megabytes()] for services in programs}
         figures += compare("private memory of both services", "MB", private, lower_is_better=True)
+        if "call" in options.routes:
+            proxied = [rig.behind_proxy(services) for services in programs]
+            figures += measure_route(rig, proxied, ROUTES["call"], "the whole path", options)
         if not options.rates_only:
-            sharing = rig.skerry("Skerry, shared", f"--shared-reads={SHARED_READS}")
-            check_answers(rig, [sharing, skerry])
-            for route in (ROUTES[name] for name in SHARED_ROUTES if name in options.routes):
-                figures += measure_route(rig, [sharing, go, rust], route, f"shared: {route.title}", options)
-            figures += measure_beside_slow_query([sharing, skerry], options)
+            figures += measure_beside_slow_query([programs[0], rig.skerry("unshared", "--shared-reads=1")], options)
     write_figures("service", figures)
 
 

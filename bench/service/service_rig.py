@@ -39,6 +39,20 @@ truncate shelves, orders;
 insert into shelves select i, 1000000 from generate_series(0, {PRODUCTS - 1}) i;
 analyze shelves;
 """
+NGINX = """
+daemon off; master_process off; pid nginx.pid; error_log stderr;
+events {{}}
+http {{
+  access_log off; keepalive_requests 1000000000;
+  client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;
+  upstream front {{ server 127.0.0.1:{front}; keepalive 128; keepalive_requests 1000000000; }}
+  server {{ listen 127.0.0.1:{port}; location / {{
+    proxy_pass http://front; proxy_http_version 1.1; proxy_set_header Connection "";
+    proxy_set_header X-Forwarded-For $remote_addr; proxy_set_header X-Forwarded-Host $host;
+    proxy_set_header X-Forwarded-Proto $scheme; proxy_set_header X-Request-Id $request_id;
+  }} }}
+}}
+"""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -56,6 +70,8 @@ class Services:
     name: str
     port: int
     processes: Sequence[Process]
+    # How Skerry's programs find their platform. Empty for a peer.
+    variables: dict[str, str] = dataclasses.field(default_factory=dict)
 
     def url(self, path: str) -> str:
         return f"http://127.0.0.1:{self.port}{path}"
@@ -90,9 +106,10 @@ class Answer:
 
 
 class Rig:
-    def __init__(self, stack: contextlib.ExitStack) -> None:
+    def __init__(self, stack: contextlib.ExitStack, edition: str = "") -> None:
         os.sched_setaffinity(0, {LOAD_PROCESSOR})
         self._stack = stack
+        self._edition = {"SKERRY_EDITION": edition} if edition else {}
         self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="skerry-bench-")))
         self.database = Postgres(stack, "--max-connections=200", "--synchronous-commit=off")
         self.database.run(TABLES + FULL_SHELVES)
@@ -121,18 +138,33 @@ class Rig:
         platform.seconds_to_ready()
         endpoints = platform.endpoints()
         variables = {"SKERRY_DATABASE": self.database.url, "SKERRY_ETCD": endpoints["etcd"],
-                     "OTEL_EXPORTER_OTLP_ENDPOINT": "http://" + endpoints["otlp_grpc"]}
+                     "OTEL_EXPORTER_OTLP_ENDPOINT": "http://" + endpoints["otlp_grpc"]} | self._edition
         front, stock = free_ports(2)
-        services = Services(name, front, [
+        return self._when_whole(Services(name, front, [
             self._start([program, "--listen", f"127.0.0.1:{port}", *options], port, variables | {"SERVICE": role})
-            for role, port in (("stock", stock), ("front", front))])
+            for role, port in (("stock", stock), ("front", front))], variables))
 
+    def behind_proxy(self, services: Services) -> Services:
+        """Puts Skerry's services behind its gateway, and a peer's behind nginx, on the services' processor."""
+        folder = Path(tempfile.mkdtemp(dir=self.folder))
+        [port] = free_ports(1)
+        if services.variables:
+            (folder / "skerry.yaml").write_text("gateway: {routes: [{path_prefix: /, service: front}]}\n")
+            command = [f"{PROGRAM_FOLDER}/skerry", "gateway", f"{folder}/skerry.yaml", "--listen", f"127.0.0.1:{port}"]
+        else:
+            (folder / "nginx.conf").write_text(NGINX.format(front=services.port, port=port))
+            command = ["nginx", "-p", str(folder), "-c", "nginx.conf", "-e", "stderr"]
+        proxy = self._start(command, port, services.variables)
+        return self._when_whole(Services(services.name, port, [*services.processes, proxy]))
+
+    @staticmethod
+    def _when_whole(services: Services) -> Services:
         def reaches_stock() -> bool:
             with contextlib.suppress(OSError):
                 return bool(services.answer("/call/1"))
             return False
 
-        wait_until("the front service reaches the stock service", reaches_stock)
+        wait_until("a request reaches the stock service", reaches_stock)
         return services
 
     def closed_loop(self, services: Services, route: Route, seconds: int) -> tuple[int, float]:

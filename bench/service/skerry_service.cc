@@ -97,7 +97,8 @@ int main(int argc, char** argv) {
   Service app(name != nullptr ? name : "front", argc, argv);
   sql::DatabaseOptions& options = app.database_options();
   options.schema = "public";
-  options.postgres.max_shared_reads = app.flag("--shared-reads", std::size_t{1}, "Reads that may share a connection");
+  options.postgres.max_shared_reads =
+      app.flag("--shared-reads", options.postgres.max_shared_reads, "Reads that may share a connection");
   sql::Database* db = &app.database();
   if (app.name() == "stock") {
     app.serve<catalogue::StockService>(std::make_shared<Stock>(db));
