@@ -251,7 +251,7 @@ TEST_F(SharedReadsByDefault, a_read_that_turns_slow_runs_again_alone_and_holds_u
 }
 
 TEST_F(SharedReadsByDefault, reads_of_a_locked_table_wait_side_by_side_and_all_get_their_rows) {
-  Database& db = open({.postgres = {.acquire_timeout = 1h, .statement_timeout = 1h}});
+  Database& db = open({.postgres = {.acquire_timeout = 2min, .statement_timeout = 2min}});
   psql("insert into t values ('a', 0)");
   const Outcomes reads(4, "select pg_backend_pid() from t");
   wait_until_shared(db, reads);
@@ -262,14 +262,13 @@ TEST_F(SharedReadsByDefault, reads_of_a_locked_table_wait_side_by_side_and_all_g
     locked.set();
     co_await unlock.wait();
   }));
-  await(locked.wait());
-  auto reading = start(together(db, reads));
+  wait_until([&] { return locked.is_set(); });
+  auto reading = std::async(std::launch::async, [&] { return await(together(db, reads)); });
   // Each then has its own lock_timeout.
   wait_for_sessions(4, "wait_event_type = 'Lock'");
   unlock.set();
   EXPECT_TRUE(locking.get());
-  const Outcomes outcomes = reading.get().value();
-  for (const std::string& outcome : outcomes) EXPECT_TRUE(parse_number<int>(outcome)) << outcome;
+  for (const std::string& outcome : reading.get()) EXPECT_TRUE(parse_number<int>(outcome)) << outcome;
 }
 
 TEST_F(SharedReadsByDefault, reads_that_keep_the_server_busy_do_not_queue_on_one_connection) {
