@@ -18,7 +18,9 @@ TEST(HostProblems, equal_hosts_have_none) { EXPECT_TRUE(problems_of(three_equal_
 
 TEST(HostProblems, a_host_that_stops_answering_and_is_then_lost_is_one_problem) {
   std::vector<HostStatus> hosts = three_equal_hosts();
-  hosts[1] = {.name = "b", .state = HostState::kUnreachable, .reason = "timeout"};
+  hosts[0].address = "10.0.0.1";
+  hosts[2].address = "10.0.0.3";
+  hosts[1] = {.name = "b", .address = "10.0.0.2", .state = HostState::kUnreachable, .reason = "timeout"};
   const auto first = problems_of(hosts);
   hosts[1].state = HostState::kLost;
   const auto second = problems_of(hosts);
@@ -40,6 +42,8 @@ TEST(HostProblems, the_lack_of_an_address_counts_only_beside_a_host_that_has_one
   const auto found = problems_of(hosts);
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found[0].title, "The host b runs without --host-address");
+  hosts[1].state = HostState::kLost;
+  EXPECT_EQ(problems_of(hosts).at(0).severity, Severity::kError);
 }
 
 TEST(HostProblems, a_difference_names_who_has_what) {

@@ -195,7 +195,7 @@ class Hosts(SeveralHosts):
         b.process.wait_for(r"waits for its turn: the host \S+ has the lock")
         (self.folder / "go").touch()
         for one in (a, b):
-            one.wait_for_line("ready")
+            one.wait_until_ready()
         self.assertEqual((self.folder / "turns").read_text().split(), ["in", "out", "in", "out"])
 
         name = next(host["name"] for host in b.api("/api/hosts")["hosts"] if host["is_this"])

@@ -113,11 +113,14 @@ class Running:
         assert line.startswith(begin), f"a service did not start:\n{self.output()}"
         return line
 
+    def wait_until_ready(self):
+        self.wait_for_line("ready")
+        self.endpoints = json.loads((self.data / "endpoints.json").read_text())
+
     def __enter__(self):
         self.start()
         try:
-            self.wait_for_line("ready")
-            self.endpoints = json.loads((self.data / "endpoints.json").read_text())
+            self.wait_until_ready()
         except BaseException:
             self.kill()
             raise
