@@ -204,8 +204,22 @@ Task<> Session::configure() {
   is_read_only_server_ = facts.is_read_only;
 }
 
+// A session that selects a database while another is creating it finds the folder without its options, and MariaDB then
+// gives the tables the server's character set. A server that refuses the lock, as Galera does, is used without it.
 Task<> Session::use_database(bool may_create) {
   if (database().empty()) co_return;
+  if (!may_create) co_return co_await select_database(false);
+  const auto timeout = options_.postgres.connect_timeout;
+  add_text(fmt::format("do get_lock('skerry create database', {})", timeout / std::chrono::seconds(2)));
+  Result<> locked = co_await exchange(timeout).result();
+  if (!locked && (lost_ || busy_)) co_await std::move(locked).error();
+  co_await select_database(true);
+  if (!locked) co_return;
+  add_text("do release_lock('skerry create database')");
+  co_await exchange(timeout);
+}
+
+Task<> Session::select_database(bool may_create) {
   add_command(Command::kUse, database(), unnamed_);
   Result<> used = co_await exchange(options_.postgres.connect_timeout).result();
   if (used || used.error().code() != Code::kNotFound || !may_create) co_return co_await std::move(used);

@@ -94,6 +94,7 @@ class Session final : public PooledSession {
   Task<> end_transaction(std::string_view verb, Timeout timeout);
 
  private:
+  Task<> select_database(bool may_create);
   Session(Host host, DatabaseOptions options, std::shared_ptr<net::TlsClient> tls);
   Task<> log_in();
   Task<> configure();
