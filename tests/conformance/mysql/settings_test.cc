@@ -3,6 +3,8 @@
 // The URL's parameters for a database that other programs use too. The server is at +08:00.
 #include "tests/conformance/mysql/fixture.h"
 
+#include "skerry/async/scope.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/edition.h"
 
@@ -146,6 +148,23 @@ TEST_F(MysqlSettings, a_bad_value_is_refused_with_advice) {
     co_await db.execute("set global sql_mode = 'NO_BACKSLASH_ESCAPES'");
     co_await expect_error_with("\"NO_BACKSLASH_ESCAPES\"", open(url_ + "?sql-mode=server"));
     co_await db.execute("set global sql_mode = ''");
+  });
+}
+
+TEST_F(MysqlSettings, a_database_is_not_selected_while_another_instance_may_be_creating_it) {
+  with_database([this](Database& db) -> Task<> {
+    DatabaseOptions patient = options_;
+    patient.postgres.connect_timeout = patient.postgres.acquire_timeout = 2min;
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      co_await db.transaction([&](Transaction& tx) -> Task<> {
+        EXPECT_EQ(co_await tx.one<int>("select get_lock('skerry create database', 20)"), 1);
+        scope.go([&]() -> Task<> { co_await Database::open(patient); });
+        co_await with_timeout(
+            50s, until_true(db, "select count(*) > 0 from information_schema.processlist where state = 'User lock'"));
+        co_await tx.query("select release_lock('skerry create database')");
+      });
+    });
+    EXPECT_EQ(co_await db.one<int>("select is_free_lock('skerry create database')"), 1);
   });
 }
 
