@@ -211,8 +211,8 @@ Task<> Session::use_database(bool may_create) {
   if (!may_create) co_return co_await select_database(false);
   const auto timeout = options_.postgres.connect_timeout;
   add_text(fmt::format("do get_lock('skerry create database', {})", timeout / std::chrono::seconds(2)));
-  Result<> locked = co_await exchange(timeout).result();
-  if (!locked && (lost_ || busy_)) co_await std::move(locked).error();
+  const Result<> locked = co_await exchange(timeout).result();
+  if (!locked && (lost_ || busy_)) co_await Error(locked.error());
   co_await select_database(true);
   if (!locked) co_return;
   add_text("do release_lock('skerry create database')");
