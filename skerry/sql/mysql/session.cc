@@ -205,18 +205,22 @@ Task<> Session::configure() {
 }
 
 // A session that selects a database while another is creating it finds the folder without its options, and MariaDB then
-// gives the tables the server's character set. A server that refuses the lock, as Galera does, is used without it.
+// gives the tables the server's character set. A lock that is refused, or whose holder hangs, must not prevent a start.
 Task<> Session::use_database(bool may_create) {
   if (database().empty()) co_return;
   if (!may_create) co_return co_await select_database(false);
   const auto timeout = options_.postgres.connect_timeout;
-  add_text(fmt::format("do get_lock('skerry create database', {})", timeout / std::chrono::seconds(2)));
-  const Result<> locked = co_await exchange(timeout).result();
+  const auto max_wait = std::chrono::floor<std::chrono::seconds>(timeout / 2);
+  const Result<> locked = co_await lock("skerry_create_database", timeout, max_wait).result();
+  holds_locks_ = false;
   if (!locked && (lost_ || busy_)) co_await Error(locked.error());
   co_await select_database(true);
-  if (!locked) co_return;
-  add_text("do release_lock('skerry create database')");
-  co_await exchange(timeout);
+  if (locked) {
+    add_text("do release_all_locks()");
+    co_return co_await exchange(timeout);
+  }
+  log::warning("selected a MySQL database without its lock; if it is new, check the character set of its tables",
+               {{"database", database()}, {"error", locked.error().message()}});
 }
 
 Task<> Session::select_database(bool may_create) {
@@ -635,10 +639,11 @@ Task<> Session::start(SessionMode mode, Timeout timeout) {
 }
 
 // A name has at most 64 characters, and all databases share the names. The client's timeout ends the wait.
-Task<> Session::lock(std::string name, Timeout timeout) {
+Task<> Session::lock(std::string name, Timeout timeout, std::chrono::seconds max_wait) {
   holds_locks_ = true;
   std::vector<Value> key = values(Blob{fmt::format("{}:{}", database(), name)});
-  const std::vector<Row> rows = co_await query("select get_lock(sha2(?, 256), 31536000)", std::move(key), timeout);
+  const std::vector<Row> rows =
+      co_await query(fmt::format("select get_lock(sha2(?, 256), {})", max_wait.count()), std::move(key), timeout);
   if (rows.empty() || rows[0].as<int>() != 1) co_await Error::unavailable("the server has ended the wait for a lock");
 }
 

@@ -89,15 +89,15 @@ class Session final : public PooledSession {
 
   /// Begins a turn, in a transaction unless the mode commits by itself. Only a change of the mode takes a round trip.
   Task<> start(SessionMode mode, Timeout timeout);
-  Task<> lock(std::string name, Timeout timeout);
+  Task<> lock(std::string name, Timeout timeout, std::chrono::seconds max_wait = std::chrono::days(365));
   /// Runs "commit" or "rollback", and releases the locks and cursors.
   Task<> end_transaction(std::string_view verb, Timeout timeout);
 
  private:
-  Task<> select_database(bool may_create);
   Session(Host host, DatabaseOptions options, std::shared_ptr<net::TlsClient> tls);
   Task<> log_in();
   Task<> configure();
+  Task<> select_database(bool may_create);
   Task<> send_preparation(StatementPtr statement, Timeout timeout);
   bool needs_targets(const KnownStatement& statement, std::span<const Value> arguments) const;
   Task<> find_targets(StatementPtr statement, Timeout timeout);

@@ -153,18 +153,29 @@ TEST_F(MysqlSettings, a_bad_value_is_refused_with_advice) {
 
 TEST_F(MysqlSettings, a_database_is_not_selected_while_another_instance_may_be_creating_it) {
   with_database([this](Database& db) -> Task<> {
+    std::unique_ptr<Database> second;
     DatabaseOptions patient = options_;
     patient.postgres.connect_timeout = patient.postgres.acquire_timeout = 2min;
     co_await with_scope([&](Scope& scope) -> Task<> {
-      co_await db.transaction([&](Transaction& tx) -> Task<> {
-        EXPECT_EQ(co_await tx.one<int>("select get_lock('skerry create database', 20)"), 1);
-        scope.go([&]() -> Task<> { co_await Database::open(patient); });
+      co_await db.transaction({.lock = "skerry_create_database"}, [&](Transaction& tx) -> Task<> {
+        co_await tx.query("select 1");  // the first statement takes the lock
+        scope.go([&]() -> Task<> { second = co_await Database::open(patient); });
         co_await with_timeout(
             50s, until_true(db, "select count(*) > 0 from information_schema.processlist where state = 'User lock'"));
-        co_await tx.query("select release_lock('skerry create database')");
       });
     });
-    EXPECT_EQ(co_await db.one<int>("select is_free_lock('skerry create database')"), 1);
+    EXPECT_EQ(co_await db.one<int>("select is_free_lock(sha2(concat(database(), ':skerry_create_database'), 256))"), 1);
+    EXPECT_FALSE(log_.take().contains("without its lock"));
+  });
+}
+
+TEST_F(MysqlSettings, an_instance_that_hangs_with_the_lock_only_delays_another_which_warns) {
+  with_database([this](Database& db) -> Task<> {
+    co_await db.transaction({.lock = "skerry_create_database"}, [&](Transaction& tx) -> Task<> {
+      co_await tx.query("select 1");
+      co_await open(url_);
+    });
+    EXPECT_TRUE(log_.take().contains("without its lock"));
   });
 }
 
