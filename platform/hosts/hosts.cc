@@ -260,9 +260,8 @@ Task<std::vector<dashboard::Problem>> Hosts::find_problems() {
                      .severity = dashboard::Severity::kCritical,
                      .title = fmt::format("The host {} reaches neither the registry nor another host", options_.name),
                      .cause = fmt::format("check the network of {}", options_.address)});
-  } else if (const Result<>& trouble = membership_.trouble(); !trouble &&
-                                                              membership_.time_outside() >= kTimeUntilAllSend &&
-                                                              (!options_.address.empty() || all.hosts.size() > 1)) {
+  } else if (const Result<>& trouble = membership_.trouble();
+             !trouble && membership_.time_outside() >= kTimeUntilAllSend) {
     found.push_back({.id = "host/outside/" + options_.name,
                      .title = fmt::format("The host {} cannot join the others", options_.name),
                      .cause = trouble.error().message()});
