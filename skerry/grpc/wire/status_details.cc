@@ -10,7 +10,7 @@
 #include <chrono>
 
 #include "skerry/base/internal/field_errors.h"
-#include "skerry/base/internal/varint.h"
+#include "skerry/base/internal/proto_writer.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::grpc::internal {
@@ -18,24 +18,12 @@ namespace {
 
 using google::protobuf::internal::WireFormatLite;
 using google::protobuf::io::CodedInputStream;
+using skerry::internal::ProtoWriter;
 
 constexpr std::string_view kErrorInfoType = "google.rpc.ErrorInfo";
 constexpr std::string_view kBadRequestType = "google.rpc.BadRequest";
 constexpr std::string_view kRetryInfoType = "google.rpc.RetryInfo";
 constexpr std::string_view kTypeUrlPrefix = "type.googleapis.com/";
-
-void append_bytes_field(std::string& out, int field, std::string_view bytes) {
-  put_varint(out, WireFormatLite::MakeTag(field, WireFormatLite::WIRETYPE_LENGTH_DELIMITED));
-  put_varint(out, bytes.size());
-  out += bytes;
-}
-
-void append_detail(std::string& status, std::string_view type, std::string_view message) {
-  std::string any;
-  append_bytes_field(any, 1, std::string(kTypeUrlPrefix).append(type));
-  append_bytes_field(any, 2, message);
-  append_bytes_field(status, 3, any);
-}
 
 // One field of a message: a number, or bytes where the wire type says so.
 struct Field {
@@ -106,14 +94,9 @@ bool is_listed_field(const Error::Detail& detail) {
 }
 
 std::string bad_request_detail(const Error& error) {
-  std::string request;
-  for (const auto& [field, problem] : skerry::internal::field_errors(error)) {
-    std::string violation;
-    append_bytes_field(violation, 1, field);
-    append_bytes_field(violation, 2, problem);
-    append_bytes_field(request, 1, violation);
-  }
-  return request;
+  ProtoWriter request;
+  for (const auto& [field, problem] : skerry::internal::field_errors(error)) request.pair(1, field, problem);
+  return request.bytes;
 }
 
 void read_bad_request(std::string_view message, std::vector<Error::Detail>& details) {
@@ -133,9 +116,7 @@ std::string retry_info(std::chrono::nanoseconds delay) {
   google::protobuf::Duration duration;
   duration.set_seconds(seconds.count());
   duration.set_nanos(static_cast<std::int32_t>((delay - seconds).count()));
-  std::string info;
-  append_bytes_field(info, 1, duration.SerializeAsString());
-  return info;
+  return ProtoWriter().text(1, duration.SerializeAsString()).bytes;
 }
 
 void read_retry_info(std::string_view message, std::vector<Error::Detail>& details) {
@@ -152,16 +133,10 @@ std::vector<StatusDetail> status_details(const Error& error) {
   if (error.details().empty()) return {};
   const std::string_view reason = error.detail("reason");
   const std::string_view domain = error.detail("domain");
-  std::string info;
-  append_bytes_field(info, 1, reason.empty() ? code_name(error.code()) : reason);
-  append_bytes_field(info, 2, domain.empty() ? kErrorDomain : domain);
-  for (const auto& [name, value] : error.details()) {
-    std::string entry;
-    append_bytes_field(entry, 1, name);
-    append_bytes_field(entry, 2, value);
-    append_bytes_field(info, 3, entry);
-  }
-  std::vector<StatusDetail> details{{kErrorInfoType, std::move(info)}};
+  ProtoWriter info;
+  info.text(1, reason.empty() ? code_name(error.code()) : reason).text(2, domain.empty() ? kErrorDomain : domain);
+  for (const auto& [name, value] : error.details()) info.pair(3, name, value);
+  std::vector<StatusDetail> details{{kErrorInfoType, std::move(info.bytes)}};
   if (std::ranges::any_of(error.details(), is_listed_field)) {
     details.push_back({kBadRequestType, bad_request_detail(error)});
   }
@@ -170,12 +145,11 @@ std::vector<StatusDetail> status_details(const Error& error) {
 }
 
 std::string serialize_status(const Error& error, std::string_view message) {
-  std::string status;
-  put_varint(status, WireFormatLite::MakeTag(1, WireFormatLite::WIRETYPE_VARINT));
-  put_varint(status, static_cast<std::uint64_t>(error.code()));
-  append_bytes_field(status, 2, message);
-  for (const StatusDetail& detail : status_details(error)) append_detail(status, detail.type, detail.value);
-  return status;
+  ProtoWriter status;
+  status.integer(1, error.code()).text(2, message);
+  for (const StatusDetail& detail : status_details(error))
+    status.pair(3, std::string(kTypeUrlPrefix).append(detail.type), detail.value);
+  return std::move(status.bytes);
 }
 
 std::vector<Error::Detail> parse_status_details(std::string_view bytes) {

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "skerry/base/internal/proto_writer.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/base/internal/varint.h"
 #include "skerry/grpc/framing.h"
 
 namespace skerry::nacos {
@@ -19,13 +19,6 @@ constexpr int kMetadataField = 2, kBodyField = 3;
 constexpr int kTypeField = 3, kHeadersField = 7, kClientIpField = 8;
 constexpr int kKeyField = 1, kValueField = 2;
 constexpr std::size_t kMaxQuotedBytes = 512;
-
-std::string field_of(int number, std::string_view bytes) {
-  std::string out(1, static_cast<char>(number << 3 | 2));
-  put_varint(out, bytes.size());
-  out += bytes;
-  return out;
-}
 
 // A malformed message has no fields.
 std::vector<std::string> fields_in(std::string_view message, int number) {
@@ -49,13 +42,14 @@ std::string field_in(std::string_view message, int number) {
 }  // namespace
 
 std::string Envelope::to_frame() const {
-  std::string metadata = field_of(kTypeField, type) + field_of(kClientIpField, client_ip);
-  for (const auto& [name, value] : headers) {
-    metadata += field_of(kHeadersField, field_of(kKeyField, name) + field_of(kValueField, value));
-  }
+  using skerry::internal::ProtoWriter;
+  ProtoWriter metadata;
+  metadata.text(kTypeField, type).text(kClientIpField, client_ip);
+  for (const auto& [name, value] : headers) metadata.pair(kHeadersField, name, value);
+  ProtoWriter payload;
+  payload.message(kMetadataField, metadata).message(kBodyField, ProtoWriter().text(kValueField, json_text(body)));
   std::string frame;
-  grpc::append_frame(frame, false,
-                     field_of(kMetadataField, metadata) + field_of(kBodyField, field_of(kValueField, json_text(body))));
+  grpc::append_frame(frame, false, payload.bytes);
   return frame;
 }
 

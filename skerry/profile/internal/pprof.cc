@@ -7,12 +7,15 @@
 #include <utility>
 #include <vector>
 
+#include "skerry/base/internal/proto_writer.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/internal/varint.h"
 #include "skerry/grpc/compression.h"
 
 namespace skerry::profile {
 namespace {
+
+using skerry::internal::ProtoWriter;
 
 constexpr std::string_view kRouteLabel = "route";
 // Limits of a file that is read. A deeper stack loses its outer frames.
@@ -37,23 +40,7 @@ enum ProfileField : std::uint8_t {
   kDefaultTypeField = 14,
 };
 
-struct MessageWriter {
-  template <class Integer>
-  MessageWriter& number(unsigned field, Integer value) {
-    put_varint(text, field << 3U);
-    put_varint(text, static_cast<std::uint64_t>(value));
-    return *this;
-  }
-  MessageWriter& bytes(unsigned field, std::string_view value) {
-    put_varint(text, (field << 3U) | 2U);
-    put_varint(text, value.size());
-    text += value;
-    return *this;
-  }
-  std::string text;
-};
-
-void write_samples(MessageWriter& out, const Profile& profile, std::size_t route_key) {
+void write_samples(ProtoWriter& out, const Profile& profile, std::size_t route_key) {
   for (const auto& [stack, values] : profile.samples()) {
     std::string locations;
     for (const Profile::FrameId frame : stack.frames) put_varint(locations, frame + 1);
@@ -61,26 +48,26 @@ void write_samples(MessageWriter& out, const Profile& profile, std::size_t route
     for (std::size_t i = 0; i < profile.types().size(); ++i) {
       put_varint(numbers, static_cast<std::uint64_t>(std::llround(std::clamp(values[i], -0x1p62, 0x1p62))));
     }
-    MessageWriter sample;
-    sample.bytes(1, locations).bytes(2, numbers);
-    if (stack.route != 0) sample.bytes(3, MessageWriter().number(1, route_key).number(2, stack.route).text);
-    out.bytes(kSampleField, sample.text);
+    ProtoWriter sample;
+    sample.text(1, locations).text(2, numbers);
+    if (stack.route != 0) sample.text(3, ProtoWriter().integer(1, route_key).integer(2, stack.route).bytes);
+    out.text(kSampleField, sample.bytes);
   }
 }
 
-void write_frames(MessageWriter& out, const Profile& profile) {
+void write_frames(ProtoWriter& out, const Profile& profile) {
   // Says that names, files, lines and inlined calls are known, so that pprof looks for no binary.
-  out.bytes(kMappingField, MessageWriter().number(1, 1).number(7, 1).number(8, 1).number(9, 1).number(10, 1).text);
+  out.text(kMappingField, ProtoWriter().integer(1, 1).integer(7, 1).integer(8, 1).integer(9, 1).integer(10, 1).bytes);
   std::map<std::pair<Profile::TextId, Profile::TextId>, std::size_t> functions;
   std::size_t id = 0;
   for (const Profile::Frame& frame : profile.frames()) {
     const auto [function, is_new] = functions.try_emplace({frame.function, frame.file}, functions.size() + 1);
     if (is_new) {
-      out.bytes(kFunctionField,
-                MessageWriter().number(1, function->second).number(2, frame.function).number(4, frame.file).text);
+      out.text(kFunctionField,
+               ProtoWriter().integer(1, function->second).integer(2, frame.function).integer(4, frame.file).bytes);
     }
-    const std::string line = MessageWriter().number(1, function->second).number(2, frame.line).text;
-    out.bytes(kLocationField, MessageWriter().number(1, ++id).number(2, 1).bytes(4, line).text);
+    const std::string line = ProtoWriter().integer(1, function->second).integer(2, frame.line).bytes;
+    out.text(kLocationField, ProtoWriter().integer(1, ++id).integer(2, 1).text(4, line).bytes);
   }
 }
 
@@ -229,27 +216,27 @@ class PprofReader {
 }  // namespace
 
 std::string to_pprof(const Profile& profile) {
-  MessageWriter out;
-  for (const std::string& text : profile.texts()) out.bytes(kStringField, text);
+  ProtoWriter out;
+  for (const std::string& text : profile.texts()) out.text(kStringField, text);
   std::size_t text_count = profile.texts().size();
   const auto add_text = [&](std::string_view text) {
-    out.bytes(kStringField, text);
+    out.text(kStringField, text);
     return text_count++;
   };
   const auto add_type = [&](ProfileField field, const ValueType& type) {
     const std::size_t name = add_text(type.name);
     const std::size_t unit = add_text(type.unit);
-    out.bytes(field, MessageWriter().number(1, name).number(2, unit).text);
+    out.text(field, ProtoWriter().integer(1, name).integer(2, unit).bytes);
   };
   for (const ValueType& type : profile.types()) add_type(kSampleTypeField, type);
   add_type(kPeriodTypeField, profile.period_type);
-  for (const std::string& comment : profile.comments) out.number(kCommentField, add_text(comment));
-  if (!profile.default_type.empty()) out.number(kDefaultTypeField, add_text(profile.default_type));
-  out.number(kTimeField, std::chrono::nanoseconds(profile.start.time_since_epoch()).count());
-  out.number(kDurationField, profile.duration.count()).number(kPeriodField, profile.period);
+  for (const std::string& comment : profile.comments) out.integer(kCommentField, add_text(comment));
+  if (!profile.default_type.empty()) out.integer(kDefaultTypeField, add_text(profile.default_type));
+  out.integer(kTimeField, std::chrono::nanoseconds(profile.start.time_since_epoch()).count());
+  out.integer(kDurationField, profile.duration.count()).integer(kPeriodField, profile.period);
   write_samples(out, profile, add_text(kRouteLabel));
   write_frames(out, profile);
-  return grpc::compress(grpc::Compression::kGzip, out.text);
+  return grpc::compress(grpc::Compression::kGzip, out.bytes);
 }
 
 Result<Profile> from_pprof(std::string_view file) {

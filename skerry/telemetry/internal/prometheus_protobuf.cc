@@ -4,77 +4,53 @@
 #include "skerry/telemetry/internal/prometheus_protobuf.h"
 
 #include <algorithm>
-#include <bit>
 #include <chrono>
 #include <cstdint>
 #include <limits>
 #include <utility>
 
-#include "skerry/base/byte_order.h"
+#include "skerry/base/internal/proto_writer.h"
 #include "skerry/base/internal/varint.h"
 #include "skerry/telemetry/metrics/registry.h"
 
 namespace skerry::telemetry::internal {
 namespace {
 
+using skerry::internal::ProtoWriter;
+
 std::uint64_t signed_code(std::int64_t number) {
   return static_cast<std::uint64_t>(number) << 1 ^ static_cast<std::uint64_t>(number >> 63);
 }
 
-struct WireMessage {
-  std::string bytes;
-
-  WireMessage& integer(std::uint64_t field, std::uint64_t value) {
-    put_varint(bytes, field << 3);
-    put_varint(bytes, value);
-    return *this;
-  }
-  WireMessage& real(std::uint64_t field, double value) {
-    put_varint(bytes, field << 3 | 1);
-    append_integer(bytes, std::bit_cast<std::uint64_t>(value));
-    return *this;
-  }
-  WireMessage& text(std::uint64_t field, std::string_view value) {
-    put_varint(bytes, field << 3 | 2);
-    put_varint(bytes, value.size());
-    bytes += value;
-    return *this;
-  }
-  WireMessage& message(std::uint64_t field, const WireMessage& value) { return text(field, value.bytes); }
-  WireMessage& label(std::string_view name, std::string_view value) {
-    return message(1, WireMessage().text(1, name).text(2, value));
-  }
-};
-
-WireMessage exemplar_message(const MetricSnapshot::Exemplar& exemplar) {
+ProtoWriter exemplar_message(const MetricSnapshot::Exemplar& exemplar) {
   constexpr std::uint64_t kSecond = 1'000'000'000;
   const auto time = static_cast<std::uint64_t>(std::chrono::nanoseconds(exemplar.time.time_since_epoch()).count());
-  WireMessage out;
-  out.label("trace_id", exemplar.trace_id).label("span_id", exemplar.span_id).real(2, exemplar.value);
-  return out.message(3, WireMessage().integer(1, time / kSecond).integer(2, time % kSecond));
+  ProtoWriter out;
+  out.pair(1, "trace_id", exemplar.trace_id).pair(1, "span_id", exemplar.span_id).real(2, exemplar.value);
+  return out.message(3, ProtoWriter().integer(1, time / kSecond).integer(2, time % kSecond));
 }
 
 // One span from the first bucket that is not empty to the last. An empty span marks a histogram without any as native.
-void add_native_buckets(WireMessage& out, std::span<const std::uint64_t> counts) {
+void add_native_buckets(ProtoWriter& out, std::span<const std::uint64_t> counts) {
   out.integer(5, signed_code(kNativeSchema)).real(6, native_bounds().front()).integer(7, counts.front());
   std::size_t first = 1;
   while (counts.size() > first && counts.back() == 0) counts = counts.first(counts.size() - 1);
   while (first < counts.size() && counts[first] == 0) ++first;
   const std::int64_t offset = first < counts.size() ? kNativeZeroIndex + static_cast<std::int64_t>(first) : 0;
-  out.message(12, WireMessage().integer(1, signed_code(offset)).integer(2, counts.size() - first));
+  out.message(12, ProtoWriter().integer(1, signed_code(offset)).integer(2, counts.size() - first));
   std::uint64_t previous = 0;
   for (const std::uint64_t count : counts.subspan(first)) {
     out.integer(13, signed_code(static_cast<std::int64_t>(count - std::exchange(previous, count))));
   }
 }
 
-WireMessage histogram_message(const MetricSnapshot& snapshot, const MetricSnapshot::Sample& sample,
+ProtoWriter histogram_message(const MetricSnapshot& snapshot, const MetricSnapshot::Sample& sample,
                               const NativeCounts& natives) {
-  WireMessage out;
+  ProtoWriter out;
   std::uint64_t total = 0;
   for (std::size_t i = 0; i < sample.bucket_counts.size(); ++i) {
     const double bound = i < snapshot.bounds.size() ? snapshot.bounds[i] : std::numeric_limits<double>::infinity();
-    WireMessage bucket;
+    ProtoWriter bucket;
     bucket.integer(1, total += sample.bucket_counts[i]).real(2, bound);
     const auto exemplar = std::ranges::find(sample.exemplars, i, &MetricSnapshot::Exemplar::bucket);
     if (exemplar != sample.exemplars.end()) bucket.message(3, exemplar_message(*exemplar));
@@ -92,20 +68,20 @@ WireMessage histogram_message(const MetricSnapshot& snapshot, const MetricSnapsh
   return out;
 }
 
-WireMessage family_message(const MetricSnapshot& snapshot, const NativeCounts& natives) {
+ProtoWriter family_message(const MetricSnapshot& snapshot, const NativeCounts& natives) {
   const bool is_counter = snapshot.type == MetricType::kCounter;
   const bool is_histogram = snapshot.type == MetricType::kHistogram;
-  WireMessage out;
+  ProtoWriter out;
   out.text(1, snapshot.name).text(2, snapshot.help).integer(3, is_histogram ? 4 : (is_counter ? 0 : 1));
   for (const MetricSnapshot::Sample& sample : snapshot.samples) {
-    WireMessage metric;
+    ProtoWriter metric;
     for (std::size_t i = 0; i < snapshot.label_names.size(); ++i) {
-      metric.label(snapshot.label_names[i], sample.label_values[i]);
+      metric.pair(1, snapshot.label_names[i], sample.label_values[i]);
     }
     if (is_histogram) {
       metric.message(7, histogram_message(snapshot, sample, natives));
     } else {
-      metric.message(is_counter ? 3 : 2, WireMessage().real(1, sample.value));
+      metric.message(is_counter ? 3 : 2, ProtoWriter().real(1, sample.value));
     }
     out.message(4, metric);
   }
@@ -121,7 +97,7 @@ std::optional<std::string> prometheus_protobuf(const Metrics& metrics) {
   std::string out;
   for (const MetricSnapshot& snapshot : registry->snapshot(&natives)) {
     if (snapshot.samples.empty()) continue;
-    const WireMessage family = family_message(snapshot, natives);
+    const ProtoWriter family = family_message(snapshot, natives);
     put_varint(out, family.bytes.size());
     out += family.bytes;
   }
