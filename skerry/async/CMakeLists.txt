@@ -52,7 +52,7 @@ skerry_header_samples(async SRC header_samples.cc)
 if(SKERRY_BUILD_TESTS)
   skerry_test(async_workers_test
     SRCS internal/foreign_awaiter_test.cc internal/other_workers_test.cc internal/spare_workers_test.cc
-         internal/step_cost_test.cc
+         internal/gate_test.cc internal/step_cost_test.cc
     DEPS skerry::async)
   skerry_test(async_debug_test SRCS diagnostics/debug_checks_test.cc ${debug_sources} DEPS skerry::async)
   target_compile_definitions(async_debug_test PRIVATE SKERRY_DEBUG=1)

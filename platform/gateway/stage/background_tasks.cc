@@ -4,19 +4,15 @@
 #include "skerry/async/finally.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
-#include "skerry/base/defer.h"
 
 namespace skerry::platform::gateway {
 
 void BackgroundTasks::start(const char* name, Task<> work) {
   if (closed_.is_set()) return;
-  running_.add(1);
-  go_named(name, &BackgroundTasks::supervise, shared_from_this(), std::move(work));
+  go_named(name, &BackgroundTasks::supervise, shared_from_this(), running_.enter(), std::move(work));
 }
 
-Task<> BackgroundTasks::supervise(std::shared_ptr<BackgroundTasks> self, Task<> work) {
-  // Also after a panic, which would otherwise block the shutdown.
-  const Defer done([&] { self->running_.done(); });
+Task<> BackgroundTasks::supervise(std::shared_ptr<BackgroundTasks> self, skerry::internal::Gate::Pass, Task<> work) {
   (void)co_await race(self->closed_.wait(), std::move(work)).result();
 }
 
@@ -26,7 +22,7 @@ Task<> BackgroundTasks::run() {
 
 Task<> BackgroundTasks::close() {
   closed_.set();
-  co_await running_.wait();
+  co_await running_.close();
 }
 
 }  // namespace skerry::platform::gateway

@@ -8,8 +8,8 @@
 #include <memory>
 
 #include "platform/gateway/stage/component.h"
+#include "skerry/async/internal/gate.h"
 #include "skerry/async/sync.h"
-#include "skerry/async/wait_group.h"
 
 namespace skerry::platform::gateway {
 
@@ -21,10 +21,10 @@ class BackgroundTasks : public Component, public std::enable_shared_from_this<Ba
   Task<> run() override;
 
  private:
-  static Task<> supervise(std::shared_ptr<BackgroundTasks> self, Task<> work);
+  static Task<> supervise(std::shared_ptr<BackgroundTasks> self, skerry::internal::Gate::Pass pass, Task<> work);
   Task<> close();
 
-  WaitGroup running_;
+  skerry::internal::Gate running_;
   Event closed_;
 };
 

@@ -75,23 +75,19 @@ Task<std::string> read_server_name(TcpClient* client) {
 }  // namespace
 
 TcpServer::TcpServer(CurrentRoutes routes, const GatewayOptions& options, telemetry::Metrics& metrics)
-    : routes_(std::move(routes)),
-      options_(options.server),
-      metrics_(metrics),
-      running_(static_cast<void*>(this), [ended = ended_](void*) { ended->set(); }),
-      tasks_(running_) {
+    : routes_(std::move(routes)), options_(options.server), metrics_(metrics) {
   open_.try_emplace(std::string(kMainListener));
   for (const auto& [name, listener] : options.settings.get<ListenerKeys>().listeners) open_.try_emplace(name);
 }
 
 Task<net::Address> TcpServer::listen(std::string listener, net::Address address) {
-  if (!running_) co_return Error::failed_precondition("the server was stopped");
+  if (stopping_.is_set()) co_return Error::failed_precondition("the server was stopped");
   const net::ListenAddress bound = co_await net::bind_listen_address(address);
   Runtime& runtime = Runtime::current();
   Channel<Result<>> opened(runtime.worker_count());
   for (std::size_t i = 0; i < runtime.worker_count(); ++i)
-    go_on(runtime.worker(i), "tcp listener", accept_on_worker, Running{shared_from_this(), running_}, listener, bound,
-          opened);
+    go_on(runtime.worker(i), "tcp listener", accept_on_worker, Running{shared_from_this(), tasks_.enter()}, listener,
+          bound, opened);
   for (std::size_t i = 0; i < runtime.worker_count(); ++i) {
     std::optional<Result<>> one = co_await opened.receive();
     co_await *std::move(one);
@@ -122,8 +118,8 @@ Task<> TcpServer::accept_all(Running self, net::Listener* socket, std::string li
 }
 
 void TcpServer::adopt(std::string listener, Task<TcpClient> arrival, std::shared_ptr<const TcpRoute> route) {
-  if (std::shared_ptr<void> token = tasks_.lock())
-    start({shared_from_this(), std::move(token)}, std::move(listener), std::move(arrival), std::move(route));
+  if (auto pass = tasks_.enter())
+    start({shared_from_this(), std::move(pass)}, std::move(listener), std::move(arrival), std::move(route));
 }
 
 void TcpServer::start(Running self, std::string listener, Task<TcpClient> arrival,
@@ -191,10 +187,9 @@ void TcpServer::count(std::string_view route, std::string_view outcome, std::str
 
 Task<> TcpServer::stop(std::chrono::nanoseconds limit) {
   stopping_.set();
-  running_.reset();
-  (void)co_await with_timeout(limit, ended_->wait()).result();
+  (void)co_await with_timeout(limit, tasks_.close()).result();
   cutting_.set();
-  co_await ended_->wait();
+  co_await tasks_.close();
 }
 
 }  // namespace skerry::platform::gateway

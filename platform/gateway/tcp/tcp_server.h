@@ -12,6 +12,7 @@
 
 #include "platform/gateway/tcp/relay.h"
 #include "skerry/async/channel.h"
+#include "skerry/async/internal/gate.h"
 #include "skerry/async/sync.h"
 #include "skerry/base/internal/throttle.h"
 #include "skerry/http/server.h"
@@ -37,7 +38,7 @@ class TcpServer : public std::enable_shared_from_this<TcpServer> {
   /// Every task holds one.
   struct Running {
     std::shared_ptr<TcpServer> server;
-    std::shared_ptr<void> token;
+    skerry::internal::Gate::Pass pass;
   };
 
   static Task<> accept_on_worker(Running self, std::string listener, net::ListenAddress bound,
@@ -58,10 +59,7 @@ class TcpServer : public std::enable_shared_from_this<TcpServer> {
   skerry::internal::Throttle warnings_{std::chrono::seconds(1)};
   Event stopping_;
   Event cutting_;
-  /// Set when the last copy of `running_` is gone.
-  const std::shared_ptr<Event> ended_ = std::make_shared<Event>();
-  std::shared_ptr<void> running_;
-  const std::weak_ptr<void> tasks_;
+  skerry::internal::Gate tasks_;
 };
 
 }  // namespace skerry::platform::gateway

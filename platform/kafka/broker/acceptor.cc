@@ -7,6 +7,7 @@
 #include "platform/kafka/broker_limits.h"
 #include "skerry/async/channel.h"
 #include "skerry/async/go.h"
+#include "skerry/async/internal/gate.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -41,7 +42,8 @@ class Acceptor::Impl : public std::enable_shared_from_this<Impl> {
   Task<> stop(std::chrono::nanoseconds limit);
 
  private:
-  static Task<> serve_worker(std::shared_ptr<Impl> self, net::ListenAddress bound, Opened opened);
+  static Task<> serve_worker(std::shared_ptr<Impl> self, skerry::internal::Gate::Pass, net::ListenAddress bound,
+                             Opened opened);
   Task<> serve_connections(std::unique_ptr<net::Listener> listener);
   Task<> accept_until_stopped(Scope& connections, net::Listener* listener, OpenConnections* open);
   Task<> accept_all(Scope& connections, net::Listener* listener, OpenConnections* open);
@@ -52,10 +54,9 @@ class Acceptor::Impl : public std::enable_shared_from_this<Impl> {
   const std::size_t max_connections_;
   const std::shared_ptr<net::TlsServer> tls_;
   std::atomic<std::size_t> open_connections_{0};
-  std::atomic<std::size_t> workers_running_{0};
+  skerry::internal::Gate workers_;
   skerry::internal::Throttle refusal_warnings_{kRefusalLogInterval};
   Event stopping_;
-  Event stopped_;
   std::chrono::steady_clock::time_point stop_deadline_{};
 };
 
@@ -63,9 +64,9 @@ Task<net::Address> Acceptor::Impl::listen(net::Address address) {
   net::ListenAddress bound = co_await net::bind_listen_address(address);
   Runtime& runtime = Runtime::current();
   Opened opened(runtime.worker_count());
-  workers_running_ = runtime.worker_count();
   for (std::size_t i = 0; i < runtime.worker_count(); ++i)
-    go_on(runtime.worker(i), "kafka acceptor", &Impl::serve_worker, shared_from_this(), bound, opened);
+    go_on(runtime.worker(i), "kafka acceptor", &Impl::serve_worker, shared_from_this(), workers_.enter(), bound,
+          opened);
   Result<> outcome;
   for (std::size_t i = 0; i < runtime.worker_count(); ++i) {
     std::optional<Result<>> one = co_await opened.receive();
@@ -75,14 +76,8 @@ Task<net::Address> Acceptor::Impl::listen(net::Address address) {
   co_return bound.address;
 }
 
-Task<> Acceptor::Impl::serve_worker(std::shared_ptr<Impl> self, net::ListenAddress bound, Opened opened) {
-  // Signal on every exit path, including cancellation, so that stop() cannot hang.
-  struct Done {
-    Impl* impl;
-    ~Done() {
-      if (impl->workers_running_.fetch_sub(1) == 1) impl->stopped_.set();
-    }
-  } done{self.get()};
+Task<> Acceptor::Impl::serve_worker(std::shared_ptr<Impl> self, skerry::internal::Gate::Pass, net::ListenAddress bound,
+                                    Opened opened) {
   Result<std::unique_ptr<net::Listener>> listener = net::Listener::open(bound);
   bound.holder.reset();
   opened.try_send(listener ? Result<>() : fail(Error(listener.error())));
@@ -161,7 +156,7 @@ Task<> Acceptor::Impl::stop(std::chrono::nanoseconds limit) {
     stop_deadline_ = steady_now() + limit;
     stopping_.set();
   }
-  if (workers_running_.load() > 0) co_await stopped_.wait();
+  co_await workers_.close();
 }
 
 Acceptor::Acceptor(Serve serve, std::size_t max_connections, std::shared_ptr<net::TlsServer> tls)
