@@ -142,7 +142,7 @@ Result<Uuid> Codec<Uuid>::decode(const Value& value) {
   }
   auto text = internal::value_as_text(value);
   if (!text) return fail(std::move(text));
-  std::string written(*text);
+  std::string& written = *text;
   if (written.size() == 2 * sizeof(Uuid::bytes)) {
     for (const std::size_t at : {8U, 13U, 18U, 23U}) written.insert(at, 1, '-');
   }

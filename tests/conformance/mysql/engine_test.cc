@@ -6,6 +6,7 @@
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
 #include "skerry/base/time_types.h"
+#include "skerry/sql/internal/statement_check.h"
 #include "skerry/sql/patch.h"
 #include "skerry/sql/testing/marks.h"
 #include "skerry/sql/upsert.h"
@@ -226,6 +227,18 @@ TEST_F(Mysql, the_sample_of_the_guide_runs) {
     co_await db.execute("create table plain (id int)");
     const auto without = co_await db.insert_returning("id", "insert into plain values (5)").result();
     EXPECT_TRUE(!without && without.error().message().contains("AUTO_INCREMENT"));
+  });
+}
+
+TEST_F(Mysql, the_sql_check_refuses_a_key_that_is_not_the_generated_one) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute("create table tags (id serial, uses int)");
+    internal::TypedStatement insert{.sql = "insert into tags (uses) values (7)", .key_column = "uses"};
+    EXPECT_EQ(co_await db.insert_returning("uses", "insert into tags (uses) values (7)"), 1);
+    const std::vector<std::string> mistakes = co_await internal::check_statement(&db, insert);
+    EXPECT_EQ(mistakes, std::vector<std::string>{"the key uses is not AUTO_INCREMENT"});
+    insert.key_column = "id";
+    EXPECT_TRUE((co_await internal::check_statement(&db, insert)).empty());
   });
 }
 

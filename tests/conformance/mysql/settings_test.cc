@@ -51,6 +51,17 @@ TEST_F(MysqlSettings, a_timestamp_is_stored_in_local_time_and_comes_back_unchang
   });
 }
 
+TEST_F(MysqlSettings, a_time_mixed_with_a_literal_has_the_zone_only_if_that_is_a_timestamp) {
+  with_parameters("time-zone=%2B08:00", [](Database& db) -> Task<> {
+    co_await db.execute("create table x (d datetime)");
+    co_await db.execute("insert x values (null)");
+    co_await expect_equal(db.exactly_one<Timestamp>("select coalesce(d, '1970-01-01 08:01:00') from x"),
+                          Timestamp(8h + 60s));
+    co_await expect_equal(db.exactly_one<Timestamp>("select coalesce(d, timestamp '1970-01-01 08:01:00') from x"),
+                          Timestamp(60s));
+  });
+}
+
 TEST_F(MysqlSettings, dates_and_text_have_no_zone) {
   with_parameters("time-zone=-05:00", [](Database& db) -> Task<> {
     const sys_days day = 2026y / 1 / 31;
