@@ -132,7 +132,7 @@ extern "C" const char skerry_built_edition[] = "@edition@";
     target_link_libraries(${library} PUBLIC skerry::base)
     set_target_properties(${library} PROPERTIES EXPORT_COMPILE_COMMANDS OFF POSITION_INDEPENDENT_CODE ON)
     # Skerry's own reference is weak, which takes nothing from an archive.
-    target_link_options(${library} INTERFACE LINKER:--undefined=skerry_built_edition)
+    target_link_options(${library} INTERFACE LINKER:--undefined=skerry_built_edition LINKER:--gc-sections,--as-needed)
   endif()
   # target_link_libraries would bind the project to one of its two signatures.
   set_property(TARGET ${target} APPEND PROPERTY LINK_LIBRARIES ${library})

@@ -13,6 +13,9 @@ add_compile_options(-fPIC)
 # What belongs to a thread is reached without a call. Costs shared libraries with Skerry in them the right to be loaded
 # by dlopen() where the room for such variables has run out.
 add_compile_options(-ftls-model=initial-exec)
+# A program then holds only the functions that it can reach, although a unity group is one object file.
+add_compile_options(-ffunction-sections -fdata-sections)
+add_link_options(LINKER:--gc-sections,--as-needed)
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wno-missing-field-initializers)
 if(SKERRY_WARNINGS_AS_ERRORS)
   add_compile_options(-Werror)

@@ -3,6 +3,7 @@
 
 import json
 import pathlib
+import subprocess
 import sys
 import unittest
 import urllib.error
@@ -45,6 +46,13 @@ class HelloTest(unittest.TestCase):
             metrics = response.read().decode()
         self.assertIn("\nhello_greetings_total 1\n", metrics)
         self.assertIn("\nhello_name_bytes_sum 5\n", metrics)
+
+    def test_it_links_nothing_for_databases_jobs_or_events(self):
+        symbols = subprocess.check_output(["nm", "--defined-only", "--demangle", PROGRAM], text=True)
+        self.assertTrue("skerry::Service::run" in symbols or "ServiceState::serve" in symbols)
+        for part in ("skerry::sql::Database::", "skerry::sql::internal::sqlite", "skerry::schedule::internal::",
+                     "skerry::kafka::Consumer::"):
+            self.assertFalse(part in symbols, part)
 
     def test_a_path_that_it_does_not_have_is_an_error_of_the_one_form(self):
         with self.assertRaises(urllib.error.HTTPError) as raised:

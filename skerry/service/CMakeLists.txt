@@ -2,11 +2,12 @@
 skerry_library(service
   SRCS service.cc service_options.cc lifecycle/state.cc internal/flags.cc
        lifecycle/configuration.cc lifecycle/request_counts.cc lifecycle/runtime_settings.cc lifecycle/discovery.cc
-       lifecycle/grpc_refusal.cc internal/service_jobs.cc lifecycle/migrations.cc lifecycle/load_shedder.cc
+       lifecycle/grpc_refusal.cc lifecycle/load_shedder.cc
        lifecycle/host_tls_client.cc
        lifecycle/identity_screen.cc lifecycle/start_report.cc lifecycle/submissions.cc compute.cc shards.cc
        lifecycle/admin_port.cc lifecycle/late_start.cc lifecycle/leader.cc lifecycle/own_slot.cc
-       ${CMAKE_CURRENT_SOURCE_DIR}/api_client.cc
+       ${CMAKE_CURRENT_SOURCE_DIR}/api_client.cc ${CMAKE_CURRENT_SOURCE_DIR}/database.cc
+       ${CMAKE_CURRENT_SOURCE_DIR}/internal/service_jobs.cc
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
        skerry::kafka_properties skerry::process skerry::sql skerry::config_centres skerry::schedule skerry::compute
   PRIVATE_DEPS skerry::auth_crypto skerry::durable

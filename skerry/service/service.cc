@@ -51,19 +51,6 @@ const std::string& Service::redis() const { return state_->options().redis; }
 const std::string& Service::amqp() const { return state_->options().amqp; }
 telemetry::Telemetry& Service::telemetry() { return state_->telemetry(); }
 
-sql::Database& Service::database() { return state_->database({}); }
-sql::Database& Service::database(std::initializer_list<std::string_view> scripts) {
-  std::vector<sql::Migration> migrations;
-  for (const std::string_view script : scripts) {
-    const int version = static_cast<int>(migrations.size()) + 1;
-    migrations.push_back({version, fmt::format("script {}", version), std::string(script)});
-  }
-  return database(std::move(migrations));
-}
-sql::Database& Service::database(std::vector<sql::Migration> migrations) {
-  return state_->database(std::move(migrations));
-}
-sql::Database& Service::database(const sql::MigrationSet& migrations) { return state_->database({}, migrations); }
 sql::DatabaseOptions& Service::database_options() { return state_->database_options(); }
 
 http::Routes& Service::routes() { return state_->routes(); }

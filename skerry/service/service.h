@@ -91,6 +91,12 @@ struct ServiceShards;
 
 void add_service_job(Service& app, JobDefinition job);
 
+// Only their callers link the SQL engines.
+sql::Database& service_database(ServiceState& state);
+sql::Database& service_database(ServiceState& state, std::initializer_list<std::string_view> scripts);
+sql::Database& service_database(ServiceState& state, std::vector<sql::Migration>&& migrations);
+sql::Database& service_database(ServiceState& state, const sql::MigrationSet& migrations);
+
 std::shared_ptr<events::ServiceBus> make_service_bus(const std::string& service);
 /// Opens the bus before the start hooks, and runs it in the background.
 void connect_service_bus(Service& app, ServiceState& state);
@@ -170,12 +176,18 @@ class Service {
   /// Returns the service's database: {name}.db in the data directory, or the schema {name} on the database server
   /// that --database names. Include skerry/sql/database.h. Make the first call, and any call with migrations, before
   /// run(). The database is open and migrated from the first on_start hook until after the last on_stop hook.
-  sql::Database& database();
+  sql::Database& database() { return internal::service_database(*state_); }
   /// Also adds migrations. Each script's version is its position in the list, from 1, so only append to the list.
-  sql::Database& database(std::initializer_list<std::string_view> scripts);
-  sql::Database& database(std::vector<sql::Migration> migrations);
+  sql::Database& database(std::initializer_list<std::string_view> scripts) {
+    return internal::service_database(*state_, scripts);
+  }
+  sql::Database& database(std::vector<sql::Migration> migrations) {
+    return internal::service_database(*state_, std::move(migrations));
+  }
   /// Adds the service's migration files, which run after any scripts (docs/build/migrations.md).
-  sql::Database& database(const sql::MigrationSet& migrations);
+  sql::Database& database(const sql::MigrationSet& migrations) {
+    return internal::service_database(*state_, migrations);
+  }
   /// The location and limits of that database. Change them before the first call of database().
   sql::DatabaseOptions& database_options();
 

@@ -1,5 +1,6 @@
+# Every service has DatabaseOptions. Outside the unity groups, options.cc does not link the engines for that.
 skerry_library(sql
-  SRCS database.cc executor.cc options.cc row.cc transaction.cc types.cc backend/transaction_turn.cc
+  SRCS database.cc executor.cc row.cc transaction.cc types.cc backend/transaction_turn.cc
     internal/database_clock.cc
     sqlite/connection.cc sqlite/error.cc sqlite/pool.cc sqlite/sqlite_backend.cc sqlite/writer.cc
     postgres/cancel.cc pool/connector.cc postgres/error.cc postgres/hosts.cc postgres/postgres_backend.cc
@@ -14,7 +15,7 @@ skerry_library(sql
     internal/portable_script.cc upsert.cc postgres/transport.cc postgres/wire.cc postgres/shared_reads.cc
     pool/call_span.cc backend/typed_value.cc backend/parameter_uses.cc postgres/argument_types.cc
     backend/unreadable.cc backend/outline.cc sqlite/argument_forms.cc backend/wait_span.cc
-    internal/statement_check.cc
+    internal/statement_check.cc ${CMAKE_CURRENT_SOURCE_DIR}/options.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} skerry_sqlite
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc

@@ -35,6 +35,9 @@ constexpr Change kChanges[] = {
      "With `EDITION 2027` in CMake, a dropped `Error` or `Result`, a forgotten `co_await` or `co_return`, and a member "
      "that its struct's description lacks stop the build. An unused variable, such as a task that is never awaited, "
      "stops a debug build."},
+    {k2027, kBuild, "build.unused_code",
+     "With `EDITION 2027` in CMake, the linker leaves out code, data and shared libraries that nothing refers to. To "
+     "keep data, mark it `[[gnu::used, gnu::retain]]`; to keep a library, link `-Wl,--no-as-needed` before it."},
 
     // SQL.
     {k2027, kService, "sql.utc",

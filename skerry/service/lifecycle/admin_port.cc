@@ -3,13 +3,11 @@
 
 #include <algorithm>
 
-#include "skerry/async/blocking.h"
 #include "skerry/async/internal/other_workers.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/json.h"
-#include "skerry/disk/internal/replace_file.h"
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/hand_over.h"
@@ -19,6 +17,12 @@
 #include "skerry/process/internal/service_token.h"
 #include "skerry/process/internal/shared_host.h"
 #include "skerry/service/lifecycle/grpc_refusal.h"
+
+namespace skerry::durable {
+// Null unless the program has durable work, which links it together with the SQL engines.
+// NOLINTNEXTLINE(readability-redundant-declaration)
+[[gnu::weak]] Task<std::optional<std::chrono::milliseconds>> time_until_work(std::chrono::milliseconds most);
+}  // namespace skerry::durable
 
 namespace skerry::internal {
 namespace {
@@ -67,6 +71,7 @@ Worker* free_worker(Runtime& runtime) {
 }
 
 Task<http::Response> tell_due_work(http::Request) {
+  if (&durable::time_until_work == nullptr) co_return http::json(to_json(DueWork()));
   const auto time = co_await durable::time_until_work(kMaxSleepWithDurableWork);
   co_return http::json(to_json(time ? DueWork{time->count()} : DueWork()));
 }
@@ -79,15 +84,6 @@ struct WatchedWorker {
 };
 
 }  // namespace
-
-Task<> report_untold_work(sql::Database& database, std::filesystem::path data) {
-  const Result<bool> has_work = co_await durable::has_untold_work(database).result();
-  if (!has_work.value_or(true)) co_return;
-  const Result<> left =
-      co_await blocking([&] { return disk::internal::replace_file(data / kUntoldWorkFile, ""); }).result();
-  if (!left)
-    log::warning("cannot ask to be woken, so new work may wait for an hour", {{"error", left.error().to_string()}});
-}
 
 AdminPort::AdminPort(const std::string& token, bool guards_reads, Readiness& readiness)
     : readiness_(readiness),

@@ -6,20 +6,15 @@
 
 #include <atomic>
 #include <chrono>
-#include <filesystem>
 #include <string>
 
 #include "skerry/async/sync.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/server.h"
 #include "skerry/process/readiness.h"
-#include "skerry/sql/database.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::internal {
-
-/// Call it at the end of a stop. It corrects the last answer at kDueWorkPath, if need be.
-Task<> report_untold_work(sql::Database& database, std::filesystem::path data);
 
 class AdminPort {
  public:

@@ -92,13 +92,13 @@ struct RuntimeSettings::Limits {
 RuntimeSettings::RuntimeSettings() : limits_(std::make_shared<const Limits>()) {}
 
 Result<> RuntimeSettings::follow(ServiceConfiguration& configuration, const std::string& service,
-                                 telemetry::Logger& logger, sql::Database* database,
+                                 telemetry::Logger& logger, OwnDatabase* database,
                                  sql::DatabaseOptions database_options) {
   const config::ConfigKey key{.group = "runtime", .data_id = service};
   // The registration reports a name that cannot be part of a key.
   if (!key.validate()) return {};
   logger_ = &logger;
-  if (database != nullptr && database->engine() != sql::Engine::kSqlite) database_ = database;
+  if (database != nullptr && database->is_on_server()) database_ = database;
   initial_options_ = std::move(database_options);
   return configuration.follow({.key = key,
                                .apply = [this](std::optional<std::string> text) { return apply(std::move(text)); },
@@ -107,7 +107,7 @@ Result<> RuntimeSettings::follow(ServiceConfiguration& configuration, const std:
                               database_ != nullptr ? kConfigWait : kRuntimeDocumentWait);
 }
 
-Task<> RuntimeSettings::connect(sql::Database* database) {
+Task<> RuntimeSettings::connect(OwnDatabase* database) {
   const Mutex::Guard guard = co_await database_mutex_.lock();
   co_await database->connect();
 }

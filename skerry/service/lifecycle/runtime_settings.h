@@ -15,7 +15,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/http/message.h"
 #include "skerry/service/lifecycle/configuration.h"
-#include "skerry/sql/database.h"
+#include "skerry/service/lifecycle/own_database.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::internal {
@@ -27,9 +27,9 @@ class RuntimeSettings {
 
   /// Call once, before the service starts. `database` may be null; it and `logger` must outlive the watches.
   Result<> follow(ServiceConfiguration& configuration, const std::string& service, telemetry::Logger& logger,
-                  sql::Database* database, sql::DatabaseOptions database_options);
+                  OwnDatabase* database, sql::DatabaseOptions database_options);
   /// Opens the database with the options of the command line, unless the document has already opened it.
-  Task<> connect(sql::Database* database);
+  Task<> connect(OwnDatabase* database);
 
   /// While this is false, requests need not pass through handle().
   bool has_limits() const { return has_limits_.load(std::memory_order_relaxed); }
@@ -47,7 +47,7 @@ class RuntimeSettings {
   telemetry::Logger* logger_ = nullptr;
   telemetry::LogLevel initial_level_ = telemetry::LogLevel::kInfo;
   bool is_level_changed_ = false;
-  sql::Database* database_ = nullptr;
+  OwnDatabase* database_ = nullptr;
   sql::DatabaseOptions initial_options_;
   // Keeps connect() and reconfigure() from overlapping.
   Mutex database_mutex_;

@@ -402,18 +402,21 @@ const std::filesystem::path& ServiceState::data_directory() {
   return options_.data;
 }
 
-sql::Database& ServiceState::database(std::vector<sql::Migration> migrations, std::optional<sql::MigrationSet> files) {
+sql::Database& ServiceState::database(MakeDatabase make, std::vector<sql::Migration> migrations,
+                                      std::optional<sql::MigrationSet> files) {
   std::lock_guard lock(clients_mutex_);
+  const bool is_new = database_ == nullptr;
+  if (is_new) {
+    database_ = make(database_options_);
+    if (embedding_ && embedding_->on_database) embedding_->on_database(&database_->get());
+  }
   if (server_ == nullptr) {
-    if (Result<> added = migrations_.add(std::move(migrations), std::move(files)); !added)
+    if (Result<> added = database_->add_migrations(std::move(migrations), std::move(files)); !added)
       refuse_every_mode(added.error());
-  } else if (database_ == nullptr || !migrations.empty() || files) {
+  } else if (is_new || !migrations.empty() || files) {
     refuse(Error::failed_precondition("database() was called too late to open or migrate it; call it before run()"));
   }
-  if (database_ != nullptr) return *database_;
-  database_ = sql::Database::create(database_options_);
-  if (embedding_ && embedding_->on_database) embedding_->on_database(database_.get());
-  return *database_;
+  return database_->get();
 }
 
 Task<> ServiceState::open_database() {
@@ -427,9 +430,8 @@ Task<> ServiceState::open_database() {
   co_await check_setup();
   Result<> connected = co_await runtime_settings_.connect(database_.get()).result();
   if (!connected) co_await std::move(connected).error().annotate("--database");
-  if (embedding_ && !embedding_->owns_process) co_return co_await migrations_.prepare(*database_);
-  co_await race(migrations_.prepare(*database_),
-                keep_reporting_start("migration", [] { return "still migrating the database"; }));
+  if (embedding_ && !embedding_->owns_process) co_return co_await database_->prepare();
+  co_await race(database_->prepare(), keep_reporting_start("migration", [] { return "still migrating the database"; }));
 }
 
 std::shared_ptr<http::Resolver> ServiceState::resolver(const std::string& service) {
@@ -686,14 +688,14 @@ int ServiceState::run() {
   });
   // The reader of standard output may exit first.
   if (signals_ != nullptr) std::signal(SIGPIPE, SIG_IGN);
-  if (Result<> read = has_database() ? migrations_.read_flags(flags_) : Result<>(); !read)
+  if (Result<> read = has_database() ? database_->read_flags(flags_) : Result<>(); !read)
     refuse_every_mode(read.error());
   // A program's own flag keeps its meaning.
   const bool is_asked = !is_platform_command() && !flags_.is_declared("--describe") &&
                         flags_.boolean({"--describe", "Print what the service uses, as JSON, and exit", ""}, false);
   if (answer_ && answer_->is_help) answer_->text += flags_.help();
   if (answer_) return print_to(stdout, "{}", answer_->text) ? answer_->exit_code : 1;
-  if (migrations_.has_command()) return run_migration_command();
+  if (has_database() && database_->has_command()) return run_migration_command();
   apply_grpc_options();
   for (const http::RouteName& own : routes_.names()) description_.routes.push_back(own.method + " " + own.pattern);
   for (const std::string& route : description_.routes) offer_work("route", route);
@@ -730,7 +732,7 @@ int ServiceState::describe() {
   own.edition = edition::name_of(edition::current());
   if (const Result<> checked = check_setup(); !checked) own.error = checked.error().message();
   own.database = has_database();
-  own.migrations = !migrations_.is_empty();
+  own.migrations = has_database() && database_->has_migrations();
   own.slot = slot_.is_used();
   for (const auto& [target, config] : call_configs_) own.calls.push_back(target);
   own.pools.assign(compute_.pools.begin(), compute_.pools.end());
@@ -747,7 +749,7 @@ int ServiceState::run_migration_command() {
   Runtime runtime({.workers = 1});
   const Result<int> exit_code = runtime.run([this]() -> Task<int> {
     telemetry::AttachTelemetry attached(*telemetry_);
-    co_return co_await race(migrations_.run_command(*database_), interruption());
+    co_return co_await race(database_->run_command(), interruption());
   });
   return exit_code ? *exit_code : report_failure(exit_code.error(), 1, exit_code.error().to_string());
 }
@@ -786,7 +788,7 @@ Task<> ServiceState::serve_observed() {
     if (!done) log::error("on_stop hook failed", {{"error", done.error().to_string()}});
   }
   co_await admin_.stop();
-  if (database_ != nullptr) co_await report_untold_work(*database_, options_.data);
+  if (database_ != nullptr) co_await database_->report_untold_work(options_.data);
   if (failure_) co_await std::move(*failure_);
   // A graceful shutdown cancels the scope, which is not a failure.
   if (!in_order) co_await std::move(ended);

@@ -36,7 +36,7 @@
 #include "skerry/service/lifecycle/discovery.h"
 #include "skerry/service/lifecycle/identity_screen.h"
 #include "skerry/service/lifecycle/load_shedder.h"
-#include "skerry/service/lifecycle/migrations.h"
+#include "skerry/service/lifecycle/own_database.h"
 #include "skerry/service/lifecycle/own_slot.h"
 #include "skerry/service/lifecycle/runtime_settings.h"
 #include "skerry/service/lifecycle/submissions.h"
@@ -69,6 +69,9 @@ class ServiceState {
   const std::string& name() const { return name_; }
   const ServiceOptions& options() const { return options_; }
   Flags& flags() { return flags_; }
+  std::optional<std::string> variable(const std::string& name) const;
+  /// Whether a command of `skerry`, such as the sidecar, runs this service. It has no handlers of a user.
+  bool is_platform_command() const { return embedding_ && embedding_->owns_process; }
   const std::string& address() const { return address_; }
   telemetry::Telemetry& telemetry() { return *telemetry_; }
   /// The first call fixes the options.
@@ -84,7 +87,7 @@ class ServiceState {
   http::ServerOptions& server_options() { return server_options_; }
   const std::filesystem::path& data_directory();
   sql::DatabaseOptions& database_options() { return database_options_; }
-  sql::Database& database(std::vector<sql::Migration> migrations,
+  sql::Database& database(MakeDatabase make, std::vector<sql::Migration> migrations,
                           std::optional<sql::MigrationSet> files = std::nullopt);
   bool has_database() const { return database_ != nullptr; }
   http::Client& http_client();
@@ -121,13 +124,10 @@ class ServiceState {
 
  private:
   void read_options(const std::vector<std::string>& arguments);
-  std::optional<std::string> variable(const std::string& name) const;
   /// Returns the exit code.
   int report_failure(const Error& error, int exit_code, std::string_view text) const;
   /// Ends a startup that is still in progress when the service is asked to stop.
   Task<> watch_for_stop(Scope& scope);
-  /// Whether a command of `skerry`, such as the sidecar, runs this service. It has no handlers of a user.
-  bool is_platform_command() const { return embedding_ && embedding_->owns_process; }
   void read_message_limit();
   void apply_grpc_options();
   void read_internal_hosts();
@@ -201,8 +201,7 @@ class ServiceState {
 
   // Declared before the routes and hooks, whose captures may refer to the database.
   sql::DatabaseOptions database_options_;
-  ServiceMigrations migrations_;
-  std::unique_ptr<sql::Database> database_;  // null unless the service asks for it
+  std::unique_ptr<OwnDatabase> database_;  // null unless the service asks for it
 
   http::Routes routes_;
   AdminPort admin_;
