@@ -12,6 +12,7 @@
 #include "platform/backup/saved_releases.h"
 #include "platform/backup/store_id.h"
 #include "platform/supervisor/dev_settings.h"
+#include "platform/supervisor/host_mode.h"
 #include "skerry/base/internal/url_parts.h"
 #include "skerry/http/uri.h"
 #include "skerry/sql/options.h"
@@ -196,6 +197,9 @@ StoreMap observe_stores(const DevSettings& settings, const StoreMap& known) {
   survey.add("the broker", settings.data / kBrokerLogFolder);
   if (platform.etcd) survey.found["the registry"] = server_store("etcd", *platform.etcd);
   if (platform.kafka) survey.found["the broker"] = server_store("Kafka", *platform.kafka);
+  // It takes no topic, so the files that it makes at its start are no reason to keep it.
+  if (has_unshared_broker(settings) && known.contains("the broker") && !known.at("the broker").holds_data)
+    survey.found["the broker"].holds_data = false;
   const std::string amqp = platform.amqp.value_or("");
   survey.found["the store of the queues"] = amqp.empty() ? Store{.name = "the broker"} : server_store("RabbitMQ", amqp);
   for (const ServiceEntry& service : settings.project.services) survey.add_service(service);

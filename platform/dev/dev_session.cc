@@ -13,6 +13,7 @@
 #include "platform/dev/platform_options.h"
 #include "platform/hosting/service_login.h"
 #include "platform/identity/authority_problems.h"
+#include "platform/supervisor/host_mode.h"
 #include "platform/supervisor/project_routes.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
@@ -132,6 +133,10 @@ void DevSession::join_hosts(PlatformOptions& platform) {
     std::error_code ignored;
     name +=
         "-" + hosts::short_checksum(backup::sha256_of(std::filesystem::canonical(settings_.data, ignored).string()));
+  }
+  if (has_unshared_broker(settings_)) {
+    platform.unshared_broker = std::make_shared<hosts::UnsharedBroker>(terminal_);
+    platform.dashboard.groups.push_back(platform.unshared_broker);
   }
   hosts_ = std::make_shared<hosts::Hosts>(hosts::HostsOptions{name, options.host_address, options.service_token,
                                                               terminal_, [this] { return describe_host(); },

@@ -214,7 +214,13 @@ Task<> Platform::open_broker() {
   options.groups.initial_rebalance_delay = 0ms;
   options.groups.max_pending_member_wait = 250ms;
   options.metrics = &options_.own_telemetry->gateway->metrics();
+  if (options_.unshared_broker != nullptr)
+    options.refuse_topic = std::bind_front(&hosts::UnsharedBroker::refuse, options_.unshared_broker);
   kafka_ = co_await platform::kafka::Server::open(std::move(options));
+  if (options_.unshared_broker != nullptr && kafka_->has_topics()) {
+    co_await Error::failed_precondition("--host-address: {}, and move this broker's topics there with skerry migrate",
+                                        skerry::internal::kUnsharedBrokerReason);
+  }
   endpoints_.kafka = kafka_->url();
 }
 

@@ -26,6 +26,7 @@
 #include "platform/hosting/endpoints_file.h"
 #include "platform/hosting/platform_ports.h"
 #include "platform/hosts/hosts.h"
+#include "platform/hosts/unshared_broker.h"
 #include "platform/kafka/server.h"
 #include "platform/project/project_file.h"
 #include "platform/terminal/output_exporter.h"
@@ -108,6 +109,8 @@ struct PlatformOptions {
   std::string host_address = {};
   std::string zone = {};
   std::shared_ptr<hosts::Hosts> hosts = nullptr;
+  /// Set on such a host without `kafka`.
+  std::shared_ptr<hosts::UnsharedBroker> unshared_broker = nullptr;
   /// "host:port", instead of `ports.admin` on loopback or at `host_address`. May be empty.
   std::string admin_listen = {};
 };

@@ -95,6 +95,7 @@ Task<> Server::open_broker() {
                                             .groups = *groups_,
                                             .options = {.default_partitions = options_.default_partitions,
                                                         .auto_create_topics = options_.auto_create_topics,
+                                                        .refuse_topic = options_.refuse_topic,
                                                         .advertise = options_.advertise,
                                                         .topic_defaults = options_.log.defaults},
                                             .cluster_id = std::move(id),

@@ -17,6 +17,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -55,6 +56,8 @@ struct ServerOptions {
   std::shared_ptr<net::TlsServer> tls = nullptr;
   /// Creates a missing topic when a client requests its metadata or produces to it.
   bool auto_create_topics = true;
+  /// If set, no topic can be created. It gets the name of each that a client asks for, and returns the reason.
+  std::function<std::string(const std::string&)> refuse_topic = nullptr;
   /// The default partition count for new topics.
   std::int32_t default_partitions = 1;
   /// Retention and limits. `log.defaults` applies to topics without settings of their own.

@@ -18,6 +18,7 @@
 #include "skerry/kafka/properties.h"
 #include "skerry/process/internal/caller_rules.h"
 #include "skerry/process/internal/identity.h"
+#include "skerry/process/internal/shared_host.h"
 
 namespace skerry::platform {
 namespace {
@@ -284,6 +285,8 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   const bool own_collector = !variable_in(options.environment, kOtlpEndpointVariable).empty();
   if (!own_collector) add_embedded_collector(options.environment, endpoints);
   add_credentials(options.environment, settings, endpoints);
+  if (has_unshared_broker(settings) && variable_in(options.environment, "SKERRY_KAFKA") == endpoints.kafka)
+    set_default(internal::kUnsharedBrokerVariable, "1");
   add_host_variables(options.environment, settings.options, service);
   for (const auto& [name, value] : settings.inherited) {
     if (is_withheld(name, own_collector)) options.withheld.push_back(name);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "platform/project/sidecar_entry.h"
 #include "skerry/discovery/internal/endpoint_pool.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/address.h"
@@ -29,6 +30,22 @@ bool is_elsewhere(const std::string& url) {
   return !address || !address->is_loopback();
 }
 
+// Programs and commands show only when they run whether they use events.
+bool names_events(const ProjectFile& project) {
+  return !project.triggers.empty() || std::ranges::any_of(project.services, [](const ServiceEntry& service) {
+    return !sidecar_subscriptions(service).empty() || (service.scale && service.scale->lag);
+  });
+}
+
+bool lacks_token(const DevSettings& settings) {
+  return internal::service_token_in(variable_in(settings.inherited, internal::kServiceTokenVariable)).empty();
+}
+
+std::string token_advice() {
+  return fmt::format("the hosts need a common secret; give all the same {}, such as from `openssl rand -hex 32`",
+                     internal::kServiceTokenVariable);
+}
+
 // Empty if there is none.
 std::string obstacle_to_sharing(const DevSettings& settings) {
   const DevOptions& options = settings.options;
@@ -46,13 +63,11 @@ std::string obstacle_to_sharing(const DevSettings& settings) {
   if (address->is_loopback() && is_elsewhere(*platform.etcd))
     return options.host_address +
            " is loopback, where no other host reaches this one; give its address in their network";
-  if (!platform.kafka) return "each host would have its own event broker; set platform.kafka to one that all reach";
+  if (!platform.kafka && names_events(settings.project)) return internal::kUnsharedBrokerReason;
   if (platform.database && (platform.database->starts_with("sqlite:") || !platform.database->contains("://")))
     return "hosts cannot share a SQLite database; set platform.database to a server";
-  if (internal::service_token_in(variable_in(settings.inherited, internal::kServiceTokenVariable)).empty()) {
-    return fmt::format("the hosts need a common secret; give all the same {}, such as from `openssl rand -hex 32`",
-                       internal::kServiceTokenVariable);
-  }
+  // On loopback, no port can be reached from another machine.
+  if (lacks_token(settings) && !address->is_loopback()) return token_advice();
   for (const ServiceEntry& service : settings.project.services) {
     if (service.slots > 0) return service.name + " has slots, and each host would keep its own data for every slot";
   }
@@ -67,8 +82,8 @@ void warn_of_ports(ProjectFile& project, const std::string& ip) {
   const auto names_loopback = [](const std::string& word) { return word.contains("127.0.0.1:$"); };
   for (const ServiceEntry& service : project.services) {
     if (service.sidecar || std::ranges::none_of(service.command, names_loopback)) continue;
-    project.warnings.push_back(fmt::format("{} is called at {}, but its command names 127.0.0.1; write ${} there",
-                                           service.name, ip, internal::kHostAddressVariable));
+    project.warnings.push_back(
+        fmt::format("{} is called at {}, but its command names 127.0.0.1; write $HOST there", service.name, ip));
   }
 }
 
@@ -80,6 +95,10 @@ std::string service_ip(const DevOptions& options) {
 
 std::string host_zone(const DevOptions& options) {
   return options.host_address.empty() ? "" : std::string(discovery::kHostZonePrefix) + options.host_name;
+}
+
+bool has_unshared_broker(const DevSettings& settings) {
+  return !settings.options.host_address.empty() && !settings.project.platform.kafka;
 }
 
 Result<> apply_host_mode(DevSettings& settings) {
@@ -94,6 +113,7 @@ Result<> apply_host_mode(DevSettings& settings) {
   }
   if (const std::string obstacle = obstacle_to_sharing(settings); !obstacle.empty())
     return fail(Error::failed_precondition("--host-address: {}", obstacle));
+  if (lacks_token(settings)) project.warnings.push_back(token_advice());
   project.platform.kafka_properties.try_emplace("session.timeout.ms", kHostSessionTimeoutMs);
   for (ServiceEntry& service : project.services) {
     if (service.zone.empty()) service.zone = host_zone(settings.options);
@@ -105,7 +125,10 @@ Result<> apply_host_mode(DevSettings& settings) {
 void add_host_variables(Environment& environment, const DevOptions& options, const ServiceEntry& service) {
   if (options.host_address.empty()) return;
   environment[internal::kHostAddressVariable] = options.host_address;
-  if (!service.command.empty() && !service.sidecar) return;
+  if (!service.command.empty() && !service.sidecar) {
+    environment.try_emplace("HOST", options.host_address);
+    return;
+  }
   for (const char* name : {"SKERRY_LISTEN", "SKERRY_ADMIN"})
     environment.try_emplace(name, net::HostPort{options.host_address, 0}.to_string());
 }

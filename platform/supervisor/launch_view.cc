@@ -18,7 +18,7 @@ namespace {
 constexpr auto kPlainVariables = std::to_array<std::string_view>(
     {"OTEL_SERVICE_NAME", "PYTHONUNBUFFERED", "SKERRY_DATA", "SKERRY_EDITION", "SKERRY_GATEWAY", "SKERRY_KAFKA",
      "SKERRY_REGISTER_AS", "SKERRY_REGISTER_IN_ETCD", "SKERRY_SERVICE_VERSION", "SKERRY_WEIGHT", "SKERRY_ZONE",
-     "SKERRY_HOST_ADDRESS", "SKERRY_LISTEN", "SKERRY_ADMIN"});
+     "SKERRY_HOST_ADDRESS", "SKERRY_LISTEN", "SKERRY_ADMIN", "SKERRY_BROKER_IS_UNSHARED"});
 constexpr auto kAddressVariables =
     std::to_array<std::string_view>({"OTEL_EXPORTER_OTLP_ENDPOINT", "SKERRY_AMQP", "SKERRY_CONFIG", "SKERRY_DATABASE",
                                      "SKERRY_ETCD", "SKERRY_REDIS", "SKERRY_REGISTRY"});

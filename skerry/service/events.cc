@@ -4,6 +4,7 @@
 #include "skerry/events/internal/http_events.h"
 #include "skerry/events/internal/waiting_routes.h"
 #include "skerry/events/service_bus.h"
+#include "skerry/process/internal/shared_host.h"
 #include "skerry/service/lifecycle/state.h"
 #include "skerry/service/service.h"
 
@@ -25,6 +26,8 @@ void connect_service_bus(Service& app, ServiceState& state) {
     if (!used) state.refuse(std::move(used).error());
   } else if (transport != "kafka") {
     state.refuse(Error::invalid_argument("SKERRY_EVENTS: expected kafka or http, got '{}'", transport));
+  } else if (!state.is_platform_command() && state.variable(kUnsharedBrokerVariable)) {
+    state.refuse(Error::failed_precondition("{}", kUnsharedBrokerReason));
   }
   const bool exposes =
       app.flag("--expose-waiting-events", false, "Show and change waiting events on an admin port beyond loopback",

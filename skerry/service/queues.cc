@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A library of its own, skerry::service_queue, so that services without queues do not link librdkafka.
+#include "skerry/process/internal/shared_host.h"
 #include "skerry/queue/broker.h"
 #include "skerry/queue/internal/memory_broker.h"
 #include "skerry/service/lifecycle/state.h"
@@ -15,6 +16,8 @@ Result<std::shared_ptr<queue::Broker>> make_queue_broker(Service& app, ServiceSt
     if (const auto& tell = state.embedding()->on_memory_queues) tell([memory] { return memory->idle_time(); });
     return memory;
   }
+  if (app.amqp().empty() && state.variable(kUnsharedBrokerVariable))
+    return fail(Error::failed_precondition("{}", kUnsharedBrokerReason));
   auto made = queue::Broker::make(
       {.amqp = app.amqp(), .kafka = app.kafka(), .kafka_properties = app.kafka_properties(), .name = app.name()});
   if (!made) return made;

@@ -270,13 +270,47 @@ class Hosts(SeveralHosts):
 
         shared = self.project["platform"]
         self.assertIn("its own registry", refusal(platform={"kafka": shared["kafka"]}))
-        self.assertIn("its own event broker", refusal(platform={"etcd": shared["etcd"]}))
-        self.assertIn("a common secret", refusal(variables={}))
+        no_broker = {"etcd": shared["etcd"]}
+        for events in ({"triggers": [{"name": "notes", "topic": "notes", "service": "web"}]},
+                       {"services": [{"name": "mailer", "program": "mailer"}], "gateway": {"routes": []}}):
+            self.assertIn("its own event broker", refusal(platform=no_broker, **events))
+        self.assertIn("a common secret", refusal("192.0.2.1", variables={}))
         self.assertIn("expected the IP address", refusal("0.0.0.0"))
         self.assertIn("is loopback", refusal(platform=shared | {"etcd": "http://etcd.invalid:2379"}))
         self.assertIn("relay has slots", refusal(services=[WEB, RELAY | {"slots": 2}]))
         self.assertIn("its own SQLite database",
                       refusal(services=[{"name": "todo", "program": "todo"}], gateway={"routes": []}))
+
+    def test_hosts_without_events_need_no_broker_and_a_first_topic_is_refused(self):
+        shared = self.project["platform"]
+        self.project["platform"] = {"etcd": shared["etcd"]}
+        self.project["gateway"]["routes"].append({"path": "/notes", "publish": {"topic": "notes", "type": "note"}})
+        a, b = self.two()
+        a.ctl("stop", "web")
+        self.assertIn(a.request("GET", "/web").json["pid"], b.pids("web").values())
+        self.assertNotIn("broker", json.dumps(a.api("/api/overview")["problems"]))
+        self.assertGreaterEqual(a.request("POST", "/notes", {}).status, 500)
+        self.assertIn("set platform.kafka", a.wait_for_problem("The broker refuses the topic notes")["cause"])
+        wait_until("it is sent", lambda: self.heard("The broker refuses"))
+        a.stop()
+        self.assertEqual(self.host("a", platform=shared).request("POST", "/notes", {}).status, 202)
+
+    def test_a_host_does_not_hide_the_topics_of_its_own_broker(self):
+        self.project["platform"] = {"etcd": self.project["platform"]["etcd"]}
+        self.project["gateway"]["routes"].append({"path": "/notes", "publish": {"topic": "notes", "type": "note"}})
+        with self.without_address("a") as alone:
+            self.assertEqual(alone.request("POST", "/notes", {}).status, 202)
+        host = self.prepare("a").start()
+        self.addCleanup(host.kill)
+        self.assertEqual(host.process.wait(LIMIT_SECONDS), 1)
+        self.assertIn("move this broker's topics there with skerry migrate", host.output())
+
+    def test_a_trial_on_loopback_needs_no_secret_and_a_command_gets_host(self):
+        server = {"name": "files", "command": "exec python3 -m http.server --bind ${HOST:-127.0.0.1} $PORT"}
+        project = self.prepare("a", services=[server], gateway={"routes": [{"path_prefix": "/", "service": "files"}]})
+        with Running(project.project, EndToEnd.binaries, project.options, project.data, {}, "run") as a:
+            self.assertEqual(a.request("GET", "/app.py").status, 200)
+            self.assertIn("the hosts need a common secret", a.output())
 
     def test_a_release_names_the_instances_of_a_stranger_in_the_same_registry(self):
         project = self.prepare("a", services=[RELAY], gateway={"routes": []}).project

@@ -10,6 +10,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -18,6 +19,7 @@
 #include "platform/kafka/broker/users.h"
 #include "platform/kafka/group/group_coordinator.h"
 #include "platform/kafka/log/log_store.h"
+#include "platform/kafka/protocol/errors.h"
 #include "platform/kafka/sasl/login.h"
 #include "skerry/net/address.h"
 
@@ -37,6 +39,8 @@ struct BrokerOptions {
   std::int32_t default_partitions = 1;
   /// Create a topic when it is requested by name or produced to.
   bool auto_create_topics = true;
+  /// See ServerOptions.
+  std::function<std::string(const std::string&)> refuse_topic = nullptr;
   /// Advertised address. If unset, the address that the client connected to.
   std::optional<net::HostPort> advertise = std::nullopt;
   log::TopicDefaults topic_defaults = {};
@@ -68,6 +72,12 @@ struct Caller {
 /// The broker address to advertise to the caller.
 inline net::HostPort advertised(const Broker& broker, const Caller& caller) {
   return broker.options.advertise.value_or(caller.local);
+}
+
+/// Fails with POLICY_VIOLATION if BrokerOptions::refuse_topic is set.
+inline Result<> may_create_topic(const Broker& broker, const std::string& name) {
+  if (!broker.options.refuse_topic) return {};
+  return fail(protocol::kafka_error(protocol::ErrorCode::kPolicyViolation, "{}", broker.options.refuse_topic(name)));
 }
 
 /// Returns the topic, creating it if it is missing and auto-creation is enabled. Errors: those of

@@ -53,6 +53,7 @@ Task<log::Topic> find_or_create_topic(Broker& broker, std::string name) {
   if (!broker.options.auto_create_topics)
     co_return protocol::kafka_error(ErrorCode::kUnknownTopicOrPartition, "topic {} does not exist; create it first",
                                     name);
+  co_await may_create_topic(broker, name);
   Result<log::Topic> made =
       co_await broker.store.create_topic({.name = name, .partitions = broker.options.default_partitions, .configs = {}})
           .result();

@@ -215,5 +215,17 @@ TEST(KafkaProduce, requires_existing_topic_without_auto_creation) {
   });
 }
 
+TEST(KafkaProduce, a_broker_that_refuses_topics_says_why_and_creates_none) {
+  const disk::TemporaryDirectory directory;
+  ServerOptions options = options_in(directory.path());
+  options.refuse_topic = [](const std::string& name) { return "no " + name + " here"; };
+  run_with_client(options, [](TestClient& client) -> Task<> {
+    const auto asked = co_await create_topic(client, "t", 1);
+    EXPECT_EQ(asked.error_code, ErrorCode::kPolicyViolation);
+    EXPECT_EQ(asked.error_message, "no t here");
+    co_await expect_outcome(client, "t", batch_of(1), ErrorCode::kPolicyViolation);
+  });
+}
+
 }  // namespace
 }  // namespace skerry::platform::kafka

@@ -68,6 +68,7 @@ Result<log::TopicSpec> spec_of(const CreateTopicsRequest::Topic& topic, std::int
 }
 
 Task<log::Topic> create(Broker& broker, log::TopicSpec spec, bool validate_only) {
+  co_await may_create_topic(broker, spec.name);
   if (!validate_only) co_return co_await broker.store.create_topic(std::move(spec));
   co_await broker.store.check_topic(spec);
   co_return log::Topic{.name = spec.name, .id = 0, .partitions = spec.partitions, .configs = spec.configs};
