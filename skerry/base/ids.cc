@@ -79,7 +79,16 @@ std::uint64_t random_below(std::uint64_t bound) {
   }
 }
 
-std::string random_id() { return fmt::format("{:016x}{:016x}", random_u64(), random_u64()); }
+// The gateway makes one for each request, so it does without a format string.
+std::string random_id() {
+  std::string id(32, '0');
+  std::uint64_t bits = 0;
+  for (std::size_t i = 0; i < id.size(); ++i, bits <<= 4U) {
+    if (i % 16 == 0) bits = random_u64();
+    id[i] = "0123456789abcdef"[bits >> 60U];
+  }
+  return id;
+}
 
 std::string time_ordered_id() {
   const auto now = system_now().time_since_epoch();

@@ -197,7 +197,8 @@ Task<> PostgresTurn::run_alone(const Call* call, RowCheck check, StatementResult
   co_await prepare_session();
   co_await check_time_left(call->timeout);
   CachedStatement* cached = co_await user_statement(call->sql);
-  co_await learn_types(cached, call->arguments, call->timeout);
+  // Asking first spares nearly every call a coroutine frame.
+  if (Session::needs_types(*cached, call->arguments)) co_await learn_types(cached, call->arguments, call->timeout);
   const StatementKind kind = cached->text.kind;
   const bool reads = kind == StatementKind::kRead && check != nullptr;
   is_program_ = !options_.read_only && (cached->text.operation == "CALL" || cached->text.operation == "DO");
