@@ -25,13 +25,14 @@ Problem absence_of(const HostStatus& host) {
   }
   const bool is_lost = host.state == HostState::kLost;
   // One without an address is not known to serve the same requests.
+  const char* const moved = host.address.empty() ? ", or whether its data directory has moved" : "";
   return {.id = "host/away/" + host.name,
           .severity = is_lost && !host.address.empty() ? Severity::kCritical : Severity::kError,
           .title = fmt::format("The host {} {}", host.name, is_lost ? "is lost" : "does not answer"),
-          .cause = is_lost
-                       ? fmt::format("{} has left the registry without stopping; check the machine and its network; {}",
-                                     host.address.empty() ? "it" : host.address, forget)
-                       : host.reason};
+          .cause = is_lost ? fmt::format(
+                                 "{} has left the registry without stopping; check the machine and its network{}; {}",
+                                 host.address.empty() ? "it" : host.address, moved, forget)
+                           : host.reason};
 }
 
 Problem lack_of_address(const HostStatus& host) {

@@ -4,8 +4,10 @@
 // client that asks for one is a problem.
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,7 +31,9 @@ class UnsharedBroker final : public dashboard::ApiGroup {
  private:
   const std::shared_ptr<Terminal> terminal_;
   std::mutex mutex_;
-  std::vector<dashboard::Problem> problems_;
+  std::set<std::string> topics_;
+  std::string since_;
+  std::chrono::steady_clock::time_point forget_at_;
 };
 
 }  // namespace skerry::platform::hosts

@@ -7,6 +7,8 @@
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/encoding.h"
 #include "skerry/http/uri.h"
+#include "skerry/process/internal/shared_host.h"
+#include "skerry/process/options.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform {
@@ -116,6 +118,8 @@ Task<http::Response> LoopbackApi::call_by_path(http::Request request) {
 
 Task<http::Response> LoopbackApi::publish(http::Request request) {
   if (publisher_ == nullptr) co_return Error::failed_precondition("there is no event broker; set --kafka HOST:PORT");
+  if (process_variable(skerry::internal::kUnsharedBrokerVariable))
+    co_return Error::failed_precondition("{}", skerry::internal::kUnsharedBrokerReason);
   events::internal::IngressOptions options{.topic = request.param("topic"), .source = settings_.service};
   options.type = (co_await request.query_param("type")).value_or("");
   options.key = (co_await request.query_param("key")).value_or("");

@@ -30,11 +30,18 @@ bool is_elsewhere(const std::string& url) {
   return !address || !address->is_loopback();
 }
 
-// Programs and commands show only when they run whether they use events.
-bool names_events(const ProjectFile& project) {
-  return !project.triggers.empty() || std::ranges::any_of(project.services, [](const ServiceEntry& service) {
-    return !sidecar_subscriptions(service).empty() || (service.scale && service.scale->lag);
-  });
+// Empty if there is none. Programs and commands show only when they run whether they use events.
+std::string first_use_of_events(const ProjectFile& project) {
+  if (!project.triggers.empty()) return "a trigger reads " + project.triggers.front().topic;
+  for (const ServiceEntry& service : project.services) {
+    if (!sidecar_subscriptions(service).empty()) return service.name + " subscribes to events";
+    if (service.scale && service.scale->lag) return service.name + " scales by lag";
+  }
+  std::error_code ignored;
+  const boost::json::value* routes = project.gateway.find_pointer("/routes", ignored);
+  const auto publishes = [](const auto& route) { return route.is_object() && route.get_object().contains("publish"); };
+  const bool has_route = routes != nullptr && routes->is_array() && std::ranges::any_of(routes->get_array(), publishes);
+  return has_route ? "a route of the gateway publishes events" : "";
 }
 
 bool lacks_token(const DevSettings& settings) {
@@ -63,7 +70,8 @@ std::string obstacle_to_sharing(const DevSettings& settings) {
   if (address->is_loopback() && is_elsewhere(*platform.etcd))
     return options.host_address +
            " is loopback, where no other host reaches this one; give its address in their network";
-  if (!platform.kafka && names_events(settings.project)) return internal::kUnsharedBrokerReason;
+  if (const std::string use = first_use_of_events(settings.project); !platform.kafka && !use.empty())
+    return fmt::format("{}, and {}", use, internal::kUnsharedBrokerReason);
   if (platform.database && (platform.database->starts_with("sqlite:") || !platform.database->contains("://")))
     return "hosts cannot share a SQLite database; set platform.database to a server";
   // On loopback, no port can be reached from another machine.

@@ -12,6 +12,8 @@ from running import LIMIT_SECONDS, EndToEnd, Running, etcdctl, free_address, mai
 from several_hosts import AT_ONCE, RELAY, TOKEN, VARIABLES, WEB, SeveralHosts, from_elsewhere
 from standalone import binary, environment
 
+PUBLISHING = {"routes": [{"path": "/notes", "publish": {"topic": "notes", "type": "note"}}]}
+
 
 class Hosts(SeveralHosts):
     def test_calls_stay_on_their_host_until_it_has_no_instance(self):
@@ -271,9 +273,11 @@ class Hosts(SeveralHosts):
         shared = self.project["platform"]
         self.assertIn("its own registry", refusal(platform={"kafka": shared["kafka"]}))
         no_broker = {"etcd": shared["etcd"]}
-        for events in ({"triggers": [{"name": "notes", "topic": "notes", "service": "web"}]},
-                       {"services": [{"name": "mailer", "program": "mailer"}], "gateway": {"routes": []}}):
-            self.assertIn("its own event broker", refusal(platform=no_broker, **events))
+        trigger = {"name": "notes", "topic": "notes", "service": "web"}
+        for use, events in (("a trigger reads notes", {"triggers": [trigger]}),
+                            ("a route", {"gateway": PUBLISHING}),
+                            ("mailer", {"services": [{"name": "mailer", "program": "mailer"}], "gateway": {}})):
+            self.assertRegex(refusal(platform=no_broker, **events), use + ".* its own event broker")
         self.assertIn("a common secret", refusal("192.0.2.1", variables={}))
         self.assertIn("expected the IP address", refusal("0.0.0.0"))
         self.assertIn("is loopback", refusal(platform=shared | {"etcd": "http://etcd.invalid:2379"}))
@@ -284,26 +288,37 @@ class Hosts(SeveralHosts):
     def test_hosts_without_events_need_no_broker_and_a_first_topic_is_refused(self):
         shared = self.project["platform"]
         self.project["platform"] = {"etcd": shared["etcd"]}
-        self.project["gateway"]["routes"].append({"path": "/notes", "publish": {"topic": "notes", "type": "note"}})
         a, b = self.two()
         a.ctl("stop", "web")
         self.assertIn(a.request("GET", "/web").json["pid"], b.pids("web").values())
+        ctl("dlq", "list", "--data", str(a.data), SKERRY_KAFKA="", **VARIABLES)
         self.assertNotIn("broker", json.dumps(a.api("/api/overview")["problems"]))
-        self.assertGreaterEqual(a.request("POST", "/notes", {}).status, 500)
-        self.assertIn("set platform.kafka", a.wait_for_problem("The broker refuses the topic notes")["cause"])
+        kcat = ["kcat", "-b", a.endpoints["kafka"], "-X", "security.protocol=sasl_plaintext", "-X",
+                "sasl.mechanism=SCRAM-SHA-256", "-X", "sasl.username=skerry", "-X", f"sasl.password={TOKEN}"]
+        for words in (["-P", "-t", "written"], ["-C", "-e", "-t", "read"]):
+            done = subprocess.run(kcat + words, input="x", text=True, capture_output=True, timeout=LIMIT_SECONDS,
+                                  check=False)
+            self.assertIn("Policy violation", done.stderr)
+        self.assertIn("set platform.kafka", a.wait_for_problem("The broker refuses the topics read, written")["cause"])
         wait_until("it is sent", lambda: self.heard("The broker refuses"))
         a.stop()
-        self.assertEqual(self.host("a", platform=shared).request("POST", "/notes", {}).status, 202)
+        self.assertEqual(self.host("a", platform=shared, gateway=PUBLISHING).request("POST", "/notes", {}).status, 202)
 
     def test_a_host_does_not_hide_the_topics_of_its_own_broker(self):
-        self.project["platform"] = {"etcd": self.project["platform"]["etcd"]}
-        self.project["gateway"]["routes"].append({"path": "/notes", "publish": {"topic": "notes", "type": "note"}})
+        self.project |= {"platform": {"etcd": self.project["platform"]["etcd"]}, "gateway": PUBLISHING}
         with self.without_address("a") as alone:
             self.assertEqual(alone.request("POST", "/notes", {}).status, 202)
-        host = self.prepare("a").start()
+        host = self.prepare("a", gateway={}).start()
         self.addCleanup(host.kill)
         self.assertEqual(host.process.wait(LIMIT_SECONDS), 1)
         self.assertIn("move this broker's topics there with skerry migrate", host.output())
+
+    def test_a_sidecar_says_why_it_cannot_publish_on_such_a_host(self):
+        post = ("curl -s -d {} $SKERRY_SIDECAR_URL/publish/notes?type=note; echo; "
+                "exec python3 -m http.server --bind 127.0.0.1 $PORT")
+        a = self.host("a", platform={"etcd": self.project["platform"]["etcd"]}, gateway={},
+                      services=[{"name": "web", "command": post, "sidecar": True}])
+        wait_until("the reason", lambda: "set platform.kafka" in a.output(), details=a.output)
 
     def test_a_trial_on_loopback_needs_no_secret_and_a_command_gets_host(self):
         server = {"name": "files", "command": "exec python3 -m http.server --bind ${HOST:-127.0.0.1} $PORT"}

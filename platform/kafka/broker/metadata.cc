@@ -25,7 +25,9 @@ MetadataResponse::Topic describe(const Broker& broker, const log::Topic& topic) 
 
 Task<MetadataResponse::Topic> describe_wanted(Broker& broker, std::string name, bool may_create) {
   if (const auto topic = broker.store.topic(name)) co_return describe(broker, *topic);
-  if (!may_create) co_return MetadataResponse::Topic{.error_code = ErrorCode::kUnknownTopicOrPartition, .name = name};
+  // A consumer creates no topic, and would otherwise wait for one in silence.
+  if (!may_create && !broker.options.refuse_topic)
+    co_return MetadataResponse::Topic{.error_code = ErrorCode::kUnknownTopicOrPartition, .name = name};
   const Result<log::Topic> made = co_await find_or_create_topic(broker, name).result();
   if (made) co_return describe(broker, *made);
   co_return MetadataResponse::Topic{.error_code = protocol::error_code_of(made.error()), .name = name};
@@ -50,10 +52,10 @@ std::optional<std::string> find_topic_name(const Broker& broker, const protocol:
 
 Task<log::Topic> find_or_create_topic(Broker& broker, std::string name) {
   if (auto topic = broker.store.topic(name)) co_return *std::move(topic);
+  co_await may_create_topic(broker, name);
   if (!broker.options.auto_create_topics)
     co_return protocol::kafka_error(ErrorCode::kUnknownTopicOrPartition, "topic {} does not exist; create it first",
                                     name);
-  co_await may_create_topic(broker, name);
   Result<log::Topic> made =
       co_await broker.store.create_topic({.name = name, .partitions = broker.options.default_partitions, .configs = {}})
           .result();

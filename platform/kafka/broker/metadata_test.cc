@@ -86,6 +86,18 @@ TEST(KafkaMetadata, creates_nothing_when_auto_creation_is_disabled) {
   });
 }
 
+TEST(KafkaMetadata, a_broker_that_refuses_topics_also_tells_a_client_that_creates_none) {
+  const disk::TemporaryDirectory directory;
+  ServerOptions options = options_in(directory.path());
+  options.refuse_topic = [](const std::string&) { return "no events here"; };
+  run_with_client(options, [](TestClient& client) -> Task<> {
+    MetadataRequest request = metadata_of("t");
+    request.allow_auto_topic_creation = false;
+    const auto response = co_await client.call<MetadataResponse>(request, 9);
+    EXPECT_EQ(response.topics.at(0).error_code, ErrorCode::kPolicyViolation);
+  });
+}
+
 TEST(KafkaMetadata, the_cluster_keeps_its_id) {
   const disk::TemporaryDirectory directory;
   std::string id;
