@@ -39,9 +39,11 @@ constexpr bool kSignalsComeLate = false;
 
 // Without optimisation, a deep stack can take longer than a period, and the thread would do nothing but sample itself.
 // So it rests for this many times as long as a sample took, and its next sample stands for the periods in between.
+// The quicker of the last two samples counts, so that one stall, as for a page fault, leaves no long gap.
 constexpr int kRestPerSample = 9;
 struct SamplingPace {
   std::chrono::nanoseconds rests_until{0};
+  std::chrono::nanoseconds last_cost{0};
   int missed_periods = 0;
 };
 constinit thread_local std::array<SamplingPace, kMaxCpuSamplers> sampling_paces;
@@ -74,7 +76,8 @@ void on_profiling_signal(int, siginfo_t* info, void* context) {
     table->find_or_add(StackSample(*static_cast<const ucontext_t*>(context))).counters[0] += periods;
   --slot.running_handlers;
   const std::chrono::nanoseconds end = time_of(CLOCK_THREAD_CPUTIME_ID);
-  pace.rests_until = end + (end - start) * kRestPerSample;
+  const std::chrono::nanoseconds cost = end - start;
+  pace.rests_until = end + std::min(cost, std::exchange(pace.last_cost, cost)) * kRestPerSample;
   errno = error;
 }
 
