@@ -35,9 +35,14 @@ std::chrono::nanoseconds thread_time() {
   return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
 }
 
+// The kernel looks at CPU timers only at its ticks. Reading the thread's clock lets it switch threads between two
+// ticks, so on a busy machine a thread that does that often may never run at one.
 void burn(std::chrono::nanoseconds time) {
-  for (const auto end = thread_time() + time; thread_time() < end;) {
-    for (std::atomic<int> i = 0; i < 10'000; ++i) continue;
+  const auto end = thread_time() + time;
+  for (auto left = time; left > 0ns; left = end - thread_time()) {
+    for (const auto until = std::chrono::steady_clock::now() + left; std::chrono::steady_clock::now() < until;) {
+      for (std::atomic<int> i = 0; i < 10'000; ++i) continue;
+    }
   }
 }
 
