@@ -24,8 +24,8 @@ Problem absence_of(const HostStatus& host) {
             .cause = fmt::format("start skerry on {}; {}", host.address, forget)};
   }
   const bool is_lost = host.state == HostState::kLost;
-  // One without an address is not known to serve the same requests.
   const char* const moved = host.address.empty() ? ", or whether its data directory has moved" : "";
+  // One without an address is not known to serve the same requests.
   return {.id = "host/away/" + host.name,
           .severity = is_lost && !host.address.empty() ? Severity::kCritical : Severity::kError,
           .title = fmt::format("The host {} {}", host.name, is_lost ? "is lost" : "does not answer"),

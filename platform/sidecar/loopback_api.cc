@@ -61,7 +61,7 @@ LoopbackApi::LoopbackApi(const SidecarSettings& settings, http::ClientOptions cl
 
 Task<std::string> LoopbackApi::start(skerry::kafka::ConnectionOptions connection, std::string token) {
   token_ = std::move(token);
-  if (!connection.brokers.empty())
+  if (!connection.brokers.empty() && !process_variable(skerry::internal::kUnsharedBrokerVariable))
     publisher_ = co_await events::internal::EventPublisher::create(std::move(connection));
   const net::Address wanted = co_await net::Address::from_ip("127.0.0.1", settings_.api_port);
   // A request to this server is not one that the service handles, so it gets no server span and no metric.
@@ -117,9 +117,11 @@ Task<http::Response> LoopbackApi::call_by_path(http::Request request) {
 }
 
 Task<http::Response> LoopbackApi::publish(http::Request request) {
-  if (publisher_ == nullptr) co_return Error::failed_precondition("there is no event broker; set --kafka HOST:PORT");
-  if (process_variable(skerry::internal::kUnsharedBrokerVariable))
-    co_return Error::failed_precondition("{}", skerry::internal::kUnsharedBrokerReason);
+  if (publisher_ == nullptr) {
+    co_return Error::failed_precondition("{}", process_variable(skerry::internal::kUnsharedBrokerVariable)
+                                                   ? skerry::internal::kUnsharedBrokerReason
+                                                   : "there is no event broker; set --kafka HOST:PORT");
+  }
   events::internal::IngressOptions options{.topic = request.param("topic"), .source = settings_.service};
   options.type = (co_await request.query_param("type")).value_or("");
   options.key = (co_await request.query_param("key")).value_or("");

@@ -90,8 +90,8 @@ void warn_of_ports(ProjectFile& project, const std::string& ip) {
   const auto names_loopback = [](const std::string& word) { return word.contains("127.0.0.1:$"); };
   for (const ServiceEntry& service : project.services) {
     if (service.sidecar || std::ranges::none_of(service.command, names_loopback)) continue;
-    project.warnings.push_back(
-        fmt::format("{} is called at {}, but its command names 127.0.0.1; write $HOST there", service.name, ip));
+    project.warnings.push_back(fmt::format("{} is called at {}, but its command names 127.0.0.1; write ${} there",
+                                           service.name, ip, internal::kHostAddressVariable));
   }
 }
 

@@ -10,6 +10,7 @@
 
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/encoding.h"
 
 namespace skerry {
 namespace {
@@ -81,13 +82,8 @@ std::uint64_t random_below(std::uint64_t bound) {
 
 // The gateway makes one for each request, so it does without a format string.
 std::string random_id() {
-  std::string id(32, '0');
-  std::uint64_t bits = 0;
-  for (std::size_t i = 0; i < id.size(); ++i, bits <<= 4U) {
-    if (i % 16 == 0) bits = random_u64();
-    id[i] = "0123456789abcdef"[bits >> 60U];
-  }
-  return id;
+  const std::array bits{std::byteswap(random_u64()), std::byteswap(random_u64())};
+  return hex_encode({reinterpret_cast<const char*>(bits.data()), sizeof bits});
 }
 
 std::string time_ordered_id() {
