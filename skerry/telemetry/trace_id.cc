@@ -10,15 +10,21 @@
 namespace skerry::telemetry::internal {
 namespace {
 
-// Rejects upper case: W3C Trace Context section 3.2.2 allows only lower-case digits.
-int lower_hex_value(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  return -1;
-}
+constexpr std::string_view kDigits = "0123456789abcdef";
+
+// A table, because a processor cannot predict which digits of a random id are letters. Other characters are -1, also
+// upper case: W3C Trace Context section 3.2.2 allows only lower-case digits.
+constexpr std::array<std::int16_t, 256> kValueOfDigit = [] {
+  std::array<std::int16_t, 256> values{};
+  values.fill(-1);
+  for (std::size_t i = 0; i < kDigits.size(); ++i)
+    values[static_cast<unsigned char>(kDigits[i])] = static_cast<std::int16_t>(i);
+  return values;
+}();
+
+int lower_hex_value(char c) { return kValueOfDigit[static_cast<unsigned char>(c)]; }
 
 constexpr std::array<std::array<char, 2>, 256> make_hex_of_byte() {
-  constexpr std::string_view kDigits = "0123456789abcdef";
   std::array<std::array<char, 2>, 256> hex{};
   for (std::size_t byte = 0; byte < hex.size(); ++byte) hex[byte] = {kDigits[byte >> 4], kDigits[byte & 15]};
   return hex;

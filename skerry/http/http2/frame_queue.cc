@@ -79,7 +79,9 @@ void Http2FrameQueue::add_request(std::int32_t stream, const RequestHead& head, 
     encoder_.add(out, ":method", head.method);
     encoder_.add(out, ":scheme", head.scheme.empty() ? std::string_view("http") : head.scheme);
     encoder_.add(out, ":authority", head.authority);
-    encoder_.add(out, ":path", head.target);
+    // The paths of gRPC and its kin repeat. Most others hold an ID, and would push useful fields out of the table.
+    encoder_.add(out, ":path", head.target,
+                 head.method == "POST" ? HpackEncoder::Indexing::kIncremental : HpackEncoder::Indexing::kNameOnly);
     if (const auto length = head.headers.get("content-length"); length && with_length) {
       encoder_.add(out, "content-length", *length);
     }

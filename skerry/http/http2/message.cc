@@ -180,7 +180,7 @@ HpackEncoder::Indexing indexing_of(std::string_view name) {
       if (name != "traceparent") break;
       return HpackEncoder::Indexing::kNameOnly;
     case 12:
-      if (name != "grpc-timeout") break;
+      if (name != "grpc-timeout" && name != "x-request-id") break;
       return HpackEncoder::Indexing::kNameOnly;
     default:
       break;
