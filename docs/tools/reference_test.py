@@ -41,6 +41,17 @@ class EditionTest(unittest.TestCase):
             self.page('edition::has("a.c")')
 
 
+class SharedOptionTest(unittest.TestCase):
+    def test_an_option_is_shared_only_where_it_has_the_same_words(self) -> None:
+        def command(*options: str) -> str:
+            return command_pages.block("Usage: a\n\nOptions:\n" + "".join(options))
+
+        data, own = "  --data TEXT\n        Where\n", "  --data TEXT  Elsewhere\n"
+        shared, *commands = command_pages.with_shared_options([command(data)] * 4 + [command(own)])
+        self.assertIn(data, shared)
+        self.assertEqual(commands, ["```text\nUsage: a\n\nShared: --data\n```\n"] * 4 + [command(own)])
+
+
 class KeyTest(unittest.TestCase):
     def page(self, guide: str) -> str:
         item = {"properties": {"for": {"title": "duration", "description": "A.", "default": "1s", "anyOf": []}}}
