@@ -13,7 +13,7 @@
 #include "platform/backup/restore.h"
 #include "platform/backup/store_id.h"
 #include "skerry/async/blocking.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/edition.h"
@@ -270,7 +270,7 @@ Task<> DataGuard::look() {
 Task<> DataGuard::run(Event* started) {
   co_await started->wait();
   // A look fails only while the blocking pool is overloaded.
-  for (;; co_await sleep(kStoreLookInterval)) {
+  for (;; co_await skerry::internal::pause_between_rounds(kStoreLookInterval)) {
     (void)co_await look().result();
     has_looked_.set();
   }

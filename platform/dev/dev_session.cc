@@ -16,6 +16,7 @@
 #include "platform/supervisor/host_mode.h"
 #include "platform/supervisor/project_routes.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -308,7 +309,7 @@ Task<> DevSession::housekeeping() {
   std::uint64_t reported = 0;
   std::uint64_t reported_unsent = 0;
   for (;;) {
-    co_await sleep(kHousekeepingInterval);
+    co_await skerry::internal::pause_between_rounds(kHousekeepingInterval);
     reap_orphans();
     if (const std::uint64_t dropped = terminal_->dropped(); dropped > reported) {
       terminal_->say(fmt::format("warning: {} log lines dropped so far: standard output is too slow", dropped));

@@ -13,7 +13,7 @@
 #include "platform/supervisor/listing.h"
 #include "platform/supervisor/on_worker.h"
 #include "skerry/async/blocking.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
@@ -188,7 +188,7 @@ Task<> ProjectFollower::run(Platform* platform) {
   const Taking unasked = follows_gateway ? Taking::kGatewayAlone : Taking::kDryRun;
   SourceFiles seen = taken_;
   for (auto taken_at = steady_now();;) {
-    co_await sleep(kProjectPollInterval);
+    co_await skerry::internal::pause_between_rounds(kProjectPollInterval);
     (void)co_await judge_version();
     const Result<SourceFiles> now = co_await stamps().result();
     if (!now || std::exchange(seen, *now) != *now) continue;

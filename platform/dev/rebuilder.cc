@@ -7,6 +7,7 @@
 
 #include "platform/dashboard/api_group.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -96,13 +97,13 @@ Task<> Rebuilder::build_all() {
       if (watched.build_failed && !watched.running) can_start = false;
     }
     if (can_start) co_return;
-    co_await sleep(kWatchInterval);
+    co_await skerry::internal::pause_between_rounds(kWatchInterval);
   }
 }
 
 Task<> Rebuilder::run(Restart restart) {
   for (;;) {
-    co_await sleep(kWatchInterval);
+    co_await skerry::internal::pause_between_rounds(kWatchInterval);
     if (next_services_) co_await take_next_services();
     for (Watched& watched : watched_) {
       const bool was_built = co_await build_if_changed(watched);

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -69,7 +70,8 @@ Task<> ServiceManager::feed_watchdog() {
   for (;;) {
     co_await with_scope(call_every_worker);
     notify("WATCHDOG=1");
-    co_await sleep(std::clamp(watchdog_timeout_ / kFeedingsPerTimeout, kMinNotifyInterval, kMaxFeedingInterval));
+    co_await skerry::internal::pause_between_rounds(
+        std::clamp(watchdog_timeout_ / kFeedingsPerTimeout, kMinNotifyInterval, kMaxFeedingInterval));
   }
 }
 

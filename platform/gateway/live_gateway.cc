@@ -17,6 +17,7 @@
 #include "platform/gateway/tcp/tcp_settings.h"
 #include "platform/settings/project_source.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -204,7 +205,7 @@ Task<> LiveGateway::watch_file() {
   std::string seen = first;
   std::string loaded;
   while (true) {
-    co_await sleep(kFilePollInterval);
+    co_await skerry::internal::pause_between_rounds(kFilePollInterval);
     const std::string now = co_await blocking(sign);
     if (std::exchange(seen, now) != now || now == loaded) continue;
     // A project without a gateway section is saved for the sake of its services.
@@ -226,7 +227,7 @@ Task<> LiveGateway::watch_file() {
 Task<> LiveGateway::watch_references() {
   std::map<std::string, std::string> seen;
   while (true) {
-    co_await sleep(kFilePollInterval);
+    co_await skerry::internal::pause_between_rounds(kFilePollInterval);
     if (references_.empty()) continue;
     std::set<std::string> files;
     for (const auto& [file, signature] : references_) files.insert(file);
@@ -290,7 +291,7 @@ Task<> LiveGateway::listen_to_bus() {
   log::warning("no valid broker for Spring Cloud Bus, so the gateway polls; set SKERRY_AMQP or --kafka",
                {{"bus", centre_->bus}});
   while (true) {
-    co_await sleep(kPollIntervalWithoutBus);
+    co_await skerry::internal::pause_between_rounds(kPollIntervalWithoutBus);
     centre_->centre->refresh();
   }
 }

@@ -6,6 +6,7 @@
 
 #include "platform/hosting/port_access.h"
 #include "platform/hosting/stop_signals.h"
+#include "skerry/async/internal/freed_memory.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/signals.h"
@@ -104,7 +105,9 @@ int run_server(ServerProcessOptions options, std::function<Task<>(ServerProcess&
     process.readiness_.stop();
     process.stop_.set();
   };
-  const Result<> outcome = runtime.run([&] { return race(signals.watch(stop), process.run(std::move(serve))); });
+  const Result<> outcome = runtime.run([&] {
+    return race(signals.watch(stop), skerry::internal::keep_returning_freed_memory(), process.run(std::move(serve)));
+  });
   return outcome ? 0 : report(outcome.error());
 }
 

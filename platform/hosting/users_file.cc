@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/kafka/internal/properties_file.h"
 #include "skerry/telemetry/log.h"
@@ -41,7 +41,7 @@ Task<> follow_users_file(std::string path, skerry::kafka::Properties applied,
     log::info("reloaded the users", {{"file", path}});
   });
   for (std::string reported;;) {
-    co_await sleep(kUsersFileInterval);
+    co_await skerry::internal::pause_between_rounds(kUsersFileInterval);
     const Result<> looked = co_await look().result();
     const std::string problem = looked ? std::string() : looked.error().message();
     if (std::exchange(reported, problem) == problem || looked) continue;

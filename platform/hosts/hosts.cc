@@ -7,9 +7,9 @@
 
 #include "platform/hosts/host_problems.h"
 #include "platform/supervisor/on_worker.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/parallel_map.h"
 #include "skerry/async/race.h"
-#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 
 namespace skerry::platform::hosts {
@@ -59,7 +59,7 @@ Task<> Hosts::send_last_copies() {
 }
 
 Task<> Hosts::follow(Scope& scope) {
-  for (;; co_await sleep(kHostsInterval)) {
+  for (;; co_await skerry::internal::pause_between_rounds(kHostsInterval)) {
     const std::map<std::string, KnownHost> known = membership_.hosts();
     note_changes(known);
     if (options_.address.empty()) continue;
@@ -122,7 +122,7 @@ void Hosts::note_changes(const std::map<std::string, KnownHost>& known) {
 
 Task<> Hosts::keep_sending(std::string name, std::shared_ptr<Peer> peer) {
   for (;;) {
-    co_await sleep(kHostsInterval);
+    co_await skerry::internal::pause_between_rounds(kHostsInterval);
     if (peer_named(name) != peer) co_return;
     const KnownHost host = membership_.hosts()[name];
     if (host.is_callable()) co_await peer->send(host, collector_);
@@ -131,7 +131,7 @@ Task<> Hosts::keep_sending(std::string name, std::shared_ptr<Peer> peer) {
 
 // An outage of the registry alone must not make a load balancer drop every host.
 Task<> Hosts::keep_checking_contact() {
-  for (;; co_await sleep(kHostsInterval)) {
+  for (;; co_await skerry::internal::pause_between_rounds(kHostsInterval)) {
     bool expects_others = false;
     bool has_contact = membership_.time_outside().count() == 0;
     for (const auto known = membership_.hosts(); const auto& [name, host] : known) {

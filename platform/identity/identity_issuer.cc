@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
 #include "skerry/config/internal/references.h"
@@ -154,7 +154,8 @@ Task<> IdentityIssuer::start() {
 Task<> IdentityIssuer::run() {
   const std::chrono::milliseconds lifetime = settings_.certificate_lifetime;
   for (;;) {
-    co_await sleep(std::min(lifetime / kRenewalChecksPerLifetime, kMaxRenewalCheckInterval));
+    co_await skerry::internal::pause_between_rounds(
+        std::min(lifetime / kRenewalChecksPerLifetime, kMaxRenewalCheckInterval));
     const auto now = system_now();
     // The clock may also have been set back.
     if (!issued_at_ || now >= *issued_at_ + lifetime / 2 || now < *issued_at_ - kClockSkew) co_await renew();

@@ -19,7 +19,7 @@
 #include "platform/supervisor/on_worker.h"
 #include "platform/supervisor/program_marks.h"
 #include "skerry/async/blocking.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
@@ -329,7 +329,8 @@ Task<std::string> ReleaseManager::own_checksum(Entry* entry) {
 }
 
 Task<> ReleaseManager::follow_checksums() {
-  for (;; co_await sleep(kCleanUpInterval)) checksums_ = (co_await read_checksums().result()).value_or(checksums_);
+  for (;; co_await skerry::internal::pause_between_rounds(kCleanUpInterval))
+    checksums_ = (co_await read_checksums().result()).value_or(checksums_);
 }
 
 Task<std::map<std::string, std::string>> ReleaseManager::read_checksums() {
@@ -368,7 +369,7 @@ Task<> ReleaseManager::serve(Scope& scope) {
   scope_ = &scope;
   const Defer ended([this] { scope_ = nullptr; });
   if (context_.supervisor.claim()) scope.go([this] { return follow_checksums(); });
-  for (;; co_await sleep(kCleanUpInterval)) {
+  for (;; co_await skerry::internal::pause_between_rounds(kCleanUpInterval)) {
     for (auto& [name, entry] : entries_) {
       // find_problems() reports what is left.
       if ((entry.ledger.shift || entry.is_unsaved) && entry.rollout == nullptr)

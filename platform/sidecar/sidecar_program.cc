@@ -17,6 +17,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/discovery/internal/probes.h"
+#include "skerry/discovery/internal/repeated_check.h"
 #include "skerry/http/limit.h"
 #include "skerry/process/internal/start_progress.h"
 #include "skerry/resilience/retry_after.h"
@@ -140,23 +141,25 @@ Task<> SidecarProgram::watch() {
 
 Task<> SidecarProgram::probe_forever() {
   const discovery::HealthCheck& check = settings_.health_check;
-  std::uint32_t failures = 0;
+  bool was_healthy = true;
   auto last_success = steady_now();
-  for (;;) {
-    co_await sleep(std::chrono::milliseconds(check.interval_ms));
+  const auto ask = [this] {
     reap_orphans();
-    const Result<> probed = co_await probe().result();
-    if (exit_) continue;
+    return probe();
+  };
+  const discovery::RepeatedCheck repeated{
+      .rounds = {.interval = std::chrono::milliseconds(check.interval_ms), .pauses_first = true},
+      .thresholds = {check.failures}};
+  co_await discovery::check_repeatedly(repeated, ask, [&](Result<> probed) -> Task<> {
+    if (exit_) co_return;
+    const bool has_changed = std::exchange(was_healthy, probed.has_value()) != probed.has_value();
     if (probed) {
-      if (failures >= check.failures) log::info("the program is healthy again");
-      failures = 0;
+      if (has_changed) log::info("the program is healthy again");
       last_success = steady_now();
-      set_problem("");
-      continue;
+      co_return set_problem("");
     }
-    if (++failures < check.failures) continue;
     const std::string& reason = probed.error().message();
-    if (failures == check.failures) log::warning("the program is unhealthy", {{"reason", reason}});
+    if (has_changed) log::warning("the program is unhealthy", {{"reason", reason}});
     set_problem("fails its health check: " + reason);
     // The time at a breakpoint does not count.
     if (kernel_state_of(process_->pid()) == 't') last_success = steady_now();
@@ -164,7 +167,7 @@ Task<> SidecarProgram::probe_forever() {
       co_await Error::unavailable("unhealthy for {} ms (--unhealthy-timeout): {}", settings_.unhealthy_timeout.count(),
                                   reason);
     }
-  }
+  });
 }
 
 void SidecarProgram::set_problem(std::string problem) {

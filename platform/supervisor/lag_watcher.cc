@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
-#include "skerry/async/sleep.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/events/dead_letter.h"
 #include "skerry/queue/internal/layout.h"
@@ -50,7 +50,7 @@ Task<> LagWatcher::keep_polling() {
   for (std::uint64_t polls = 0;; ++polls) {
     const Result<> polled = co_await poll(polls % kPollsPerRefresh == 0 || !error_.empty()).result();
     error_ = polled ? "" : polled.error().message();
-    co_await sleep(interval_);
+    co_await skerry::internal::pause_between_rounds(interval_);
   }
 }
 

@@ -18,6 +18,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/utf8.h"
+#include "skerry/discovery/internal/repeated_check.h"
 #include "skerry/process/internal/service_token.h"
 #include "skerry/process/internal/start_progress.h"
 
@@ -389,16 +390,17 @@ Task<> MonitoredInstance::stay_healthy(discovery::HealthCheck check, std::string
 }
 
 Task<> MonitoredInstance::keep_probing(discovery::HealthCheck check, std::string address) {
-  for (std::uint32_t failures = 0;;) {
-    co_await sleep(std::chrono::milliseconds(check.interval_ms));
+  discovery::CheckTally tally;
+  for (bool has_passed = true;;) {
+    co_await skerry::internal::pause_between_rounds(std::chrono::milliseconds(check.interval_ms));
     if (is_retiring()) co_return;
     const Result<> probed = co_await probe(check, address).result();
     passes_suspended_ = probed && check.kind == discovery::CheckKind::kTcp && is_suspended(process_.pid());
-    if (!probed && failures == 0) failing_since_ = system_now();
-    failures = probed ? 0 : std::min(failures + 1, check.failures);
+    if (std::exchange(has_passed, probed.has_value()) && !probed) failing_since_ = system_now();
     const bool was_failing = probe_failure_.has_value();
+    if (!tally.decides(!was_failing, probed.has_value(), {check.failures})) continue;
     probe_failure_.reset();
-    if (!probed && failures == check.failures) probe_failure_ = probed.error();
+    if (!probed) probe_failure_ = probed.error();
     if (was_failing == probe_failure_.has_value() || is_retiring()) continue;
     context_.terminal->note(process_.options().label, probed ? "healthy again" : "unhealthy: " + probe_->result,
                             probed ? Tone::kPlain : Tone::kError);

@@ -15,6 +15,7 @@
 #include "platform/supervisor/port_credentials.h"
 #include "platform/supervisor/service_change.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/defer.h"
@@ -384,7 +385,7 @@ Task<> Supervisor::release_dependents() {
 Task<> Supervisor::follow_secrets() {
   std::map<std::string, Environment> seen;
   for (std::string reported;;) {
-    co_await sleep(kSecretsInterval);
+    co_await skerry::internal::pause_between_rounds(kSecretsInterval);
     if (std::ranges::none_of(settings_->project.services, &ServiceEntry::restart_on_secret_change)) continue;
     if (!has_secret_files(*settings_)) continue;
     const Result<> followed = co_await restart_for_new_secrets(&seen).result();

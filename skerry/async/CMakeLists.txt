@@ -19,7 +19,7 @@ skerry_library(async
     task_info.cc ticker.cc internal/timer_wheel.cc wait_group.cc internal/running_task.cc internal/safe_memory.cc
     internal/processors.cc internal/foreign_awaiter.cc internal/other_workers.cc internal/spare_workers.cc live.cc
     internal/running_workers.cc internal/code_modules.cc internal/module_places.cc
-    internal/program_variables.cc diagnostics/thread_watch.cc
+    internal/program_variables.cc diagnostics/thread_watch.cc internal/periodic.cc internal/freed_memory.cc
     ${readers} ${debug_sources}
   DEPS skerry::base Threads::Threads
   PRIVATE_DEPS ${CMAKE_DL_LIBS}
@@ -52,8 +52,8 @@ skerry_header_samples(async SRC header_samples.cc)
 if(SKERRY_BUILD_TESTS)
   skerry_test(async_workers_test
     SRCS internal/foreign_awaiter_test.cc internal/other_workers_test.cc internal/spare_workers_test.cc
-         internal/gate_test.cc internal/step_cost_test.cc
-    DEPS skerry::async)
+         internal/gate_test.cc internal/periodic_test.cc internal/step_cost_test.cc internal/freed_memory_test.cc
+    DEPS skerry::async skerry::sim)
   skerry_test(async_debug_test SRCS diagnostics/debug_checks_test.cc ${debug_sources} DEPS skerry::async)
   target_compile_definitions(async_debug_test PRIVATE SKERRY_DEBUG=1)
 endif()

@@ -10,10 +10,11 @@ skerry_library(discovery
        registries/checked_watch.cc registries/flat_metadata.cc registries/eureka_client.cc registries/eureka_format.cc
        registries/eureka_registry.cc registries/eureka_watch.cc registries/nacos_format.cc
        registries/nacos_registrar.cc registries/nacos_registry.cc registries/nacos_watch.cc
+       internal/repeated_check.cc
   DEPS skerry::etcd skerry::http skerry::net
   PRIVATE_DEPS skerry::disk skerry::grpc skerry::nacos skerry_grpc_services_proto
   TESTS balancer_test.cc instance_test.cc outlier_test.cc registration_test.cc internal/directory_state_test.cc
-        internal/slots_test.cc
+        internal/slots_test.cc internal/repeated_check_test.cc
         instance_traits_test.cc policy_balancer_test.cc directory/cache_file_test.cc registries/formats_test.cc
         directory/faults_test.cc registries/trouble_test.cc internal/directory_state_simulation_test.cc
         registries/eureka_registry_test.cc registries/nacos_registry_test.cc

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/parallel_map.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -311,7 +312,7 @@ std::size_t Directory::forget_unused() {
 
 Task<> Directory::tidy_repeatedly() {
   for (bool was_full = false;;) {
-    co_await sleep(kTidyInterval);
+    co_await skerry::internal::pause_between_rounds(kTidyInterval);
     {
       std::lock_guard lock(mutex_);
       forget_unused();

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -13,6 +14,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/discovery/internal/endpoint_pool.h"
 #include "skerry/discovery/internal/probes.h"
+#include "skerry/discovery/internal/repeated_check.h"
 #include "skerry/discovery/internal/settings.h"
 #include "skerry/etcd/errors.h"
 #include "skerry/etcd/lock.h"
@@ -135,24 +137,16 @@ class ActiveChecker {
   Task<> probe_repeatedly(Check& check) {
     const HealthCheck how = *check.instance.check;
     const net::HostPort address = co_await net::HostPort::parse(check.instance.address);
-    const std::string what = describe_probe(how, address);
-    for (std::uint32_t failures = 0;;) {
-      Result<> probed;
-      {
-        co_await slots_.acquire();
-        const Defer release([this] { slots_.release(); });
-        probed = co_await with_probe_timeout(how, probe(check.instance.service, how, address)).result();
-      }
-      failures = probed ? 0 : std::min(failures + 1, how.failures);
-      if (probed) {
-        co_await record(check, true, what + " passed");
-      } else if (failures == how.failures) {
-        co_await record(check, false, fmt::format("{} failed: {}", what, probed.error().message()));
-      }
-      // Jitter spreads the checks of instances that were found together.
-      co_await sleep(backoff_delay(
-          {.first = milliseconds(how.interval_ms), .max = milliseconds(how.interval_ms), .jitter = 0.1}, 1));
-    }
+    co_await check_repeatedly(
+        {.rounds = {milliseconds(how.interval_ms)}, .thresholds = {how.failures}},
+        [&]() -> Task<> {
+          co_await slots_.acquire();
+          const Defer release([this] { slots_.release(); });
+          co_await with_probe_timeout(how, probe(check.instance.service, how, address));
+        },
+        [&](const Result<>& probed) {
+          return record(check, probed.has_value(), describe_result(how, address, probed));
+        });
   }
 
   // Measures on the checker's own clock. A new checker cannot know the age of the last heartbeat, so it keeps the
@@ -173,7 +167,7 @@ class ActiveChecker {
         co_await record(check, false, fmt::format("TTL failed: no heartbeat for {} ms", ttl.count()));
       }
       seen = revision;
-      co_await sleep(std::min(ttl / 4, kMaxHeartbeatPoll));
+      co_await skerry::internal::pause_between_rounds(std::min(ttl / 4, kMaxHeartbeatPoll));
     }
   }
 

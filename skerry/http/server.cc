@@ -9,6 +9,7 @@
 
 #include "skerry/async/channel.h"
 #include "skerry/async/go.h"
+#include "skerry/async/internal/gate.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -60,7 +61,6 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   Task<net::Address> listen(net::Address address);
   Task<> stop(std::chrono::nanoseconds limit);
   ServerCounters counters() const;
-  bool is_serving() const { return listeners_running_.load() > 0; }
 
  private:
   using Opened = Channel<Result<>>;
@@ -68,7 +68,8 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   struct Hosted;
 
   void make_workers();
-  static Task<> serve_worker(std::shared_ptr<Impl> self, ServerWorker* worker, net::ListenAddress bound, Opened opened);
+  static Task<> serve_worker(std::shared_ptr<Impl> self, skerry::internal::Gate::Pass, ServerWorker* worker,
+                             net::ListenAddress bound, Opened opened);
   Task<> accept_until_stopped(ServerWorker* worker, net::Listener* listener);
   Task<> accept_all(ServerWorker* worker, net::Listener* listener);
   void start_connection(ServerWorker* worker, std::unique_ptr<net::Stream> stream);
@@ -80,10 +81,9 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   mutable std::mutex make_workers_;
   std::vector<std::shared_ptr<ServerWorker>> workers_;
   std::atomic<std::size_t> open_connections_{0};
-  std::atomic<std::size_t> listeners_running_{0};
+  skerry::internal::Gate listeners_;
   skerry::internal::Throttle refusal_warnings_{kRefusalLogInterval};
   Event stopping_;
-  Event stopped_;
   std::chrono::steady_clock::time_point stop_deadline_{};
 };
 
@@ -111,10 +111,9 @@ Task<net::Address> Server::Impl::listen(net::Address address) {
   make_workers();
   net::ListenAddress bound = co_await net::bind_listen_address(address);
   Opened opened(workers_.size());
-  stopped_.reset();
-  listeners_running_.fetch_add(workers_.size());
   for (const auto& worker : workers_) {
-    go_on(*worker->home, "http server", &Impl::serve_worker, shared_from_this(), worker.get(), bound, opened);
+    go_on(*worker->home, "http server", &Impl::serve_worker, shared_from_this(), listeners_.enter(), worker.get(),
+          bound, opened);
   }
   Result<> outcome;
   for (std::size_t i = 0; i < workers_.size(); ++i) {
@@ -125,15 +124,8 @@ Task<net::Address> Server::Impl::listen(net::Address address) {
   co_return bound.address;
 }
 
-Task<> Server::Impl::serve_worker(std::shared_ptr<Impl> self, ServerWorker* worker, net::ListenAddress bound,
-                                  Opened opened) {
-  // Signal completion on every path, including cancellation, so that `stop` cannot hang.
-  struct Done {
-    Impl* impl;
-    ~Done() {
-      if (impl->listeners_running_.fetch_sub(1) == 1) impl->stopped_.set();
-    }
-  } done{self.get()};
+Task<> Server::Impl::serve_worker(std::shared_ptr<Impl> self, skerry::internal::Gate::Pass, ServerWorker* worker,
+                                  net::ListenAddress bound, Opened opened) {
   // Attach per worker, so that workers do not share one reference count, and so that requests do not become children of
   // the span that started the server.
   const telemetry::AttachTelemetry attached(telemetry::current());
@@ -242,7 +234,7 @@ Task<> Server::Impl::stop(std::chrono::nanoseconds limit) {
     stop_deadline_ = steady_now() + limit;
     stopping_.set();
   }
-  if (listeners_running_.load() > 0) co_await stopped_.wait();
+  co_await listeners_.close();
 }
 
 ServerCounters Server::Impl::counters() const {

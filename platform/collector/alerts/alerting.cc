@@ -6,8 +6,8 @@
 
 #include "platform/collector/alerts/receivers/destinations.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/telemetry/log.h"
 
@@ -93,7 +93,7 @@ Task<> Alerting::run() {
 
 Task<> Alerting::miss_watcher() {
   for (;;) {
-    co_await sleep(options_.settings.problems.interval);
+    co_await skerry::internal::pause_between_rounds(options_.settings.problems.interval);
     if (std::optional<Alert> absent = watcher_api_.absence()) notifier_.put({*std::move(absent)});
   }
 }

@@ -5,8 +5,8 @@
 #include "platform/collector/logs/log_shipper.h"
 #include "platform/collector/logs/loki/loki_api.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
-#include "skerry/async/sleep.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform::collector {
@@ -17,7 +17,7 @@ constexpr std::chrono::seconds kLogSyncInterval{10};
 
 Task<> keep_synced(LogStore* store) {
   for (bool has_failed = false;;) {
-    co_await sleep(kLogSyncInterval);
+    co_await skerry::internal::pause_between_rounds(kLogSyncInterval);
     const Result<> synced = co_await blocking([store] { return store->sync(); }).result();
     if (!std::exchange(has_failed, !synced) && !synced) {
       log::error("cannot sync log lines, so a power failure may lose them; check the disk",
@@ -73,7 +73,7 @@ Task<> LogsPart::run() {
 Task<> LogsPart::maintain() {
   std::uint64_t failed = store_->statistics().failed_lines;
   for (bool was_low = false, had_stopped = false;;) {
-    co_await sleep(kLogMaintenanceInterval);
+    co_await skerry::internal::pause_between_rounds(kLogMaintenanceInterval);
     co_await blocking([this] { store_->maintain(); });
     const std::uint64_t before = std::exchange(failed, store_->statistics().failed_lines);
     if (failed > before)

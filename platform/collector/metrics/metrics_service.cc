@@ -10,7 +10,7 @@
 #include "platform/collector/metrics/cardinality.h"
 #include "platform/collector/metrics/remote_write.h"
 #include "skerry/async/blocking.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/http/http_error.h"
@@ -155,7 +155,7 @@ Task<> MetricsService::run() {
       instances_.expire();
     });
     if (steady_now() >= quiet_until && log_problems()) quiet_until = steady_now() + kSeriesProblemLogInterval;
-    co_await sleep(kSeriesMaintenanceInterval);
+    co_await skerry::internal::pause_between_rounds(kSeriesMaintenanceInterval);
   }
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -47,7 +48,7 @@ Task<> ProfileRecorder::run() {
   co_await with_scope([&](Scope& scope) -> Task<> {
     for (;;) {
       update_targets(scope, client);
-      co_await sleep(kProfileTargetInterval);
+      co_await skerry::internal::pause_between_rounds(kProfileTargetInterval);
     }
   });
 }

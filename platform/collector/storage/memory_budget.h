@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "platform/collector/storage/allocation.h"
+#include "skerry/async/internal/freed_memory.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector {
@@ -21,7 +22,7 @@ class MemoryBudget {
     if (bytes > left()) return false;
     taken_ += bytes;
     // Or a large query would come on top of what the previous ones have left behind.
-    if (taken_ >= kLargeBytes && !std::exchange(is_large_, true)) return_freed_memory();
+    if (taken_ >= kLargeBytes && !std::exchange(is_large_, true)) skerry::internal::return_freed_memory();
     return true;
   }
   void give_back(std::size_t bytes) { taken_ -= bytes; }

@@ -2,8 +2,8 @@
 #include "platform/etcd/engine/election.h"
 
 #include "platform/etcd/engine/watch_session.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
 #include "skerry/base/defer.h"
 
 namespace skerry::platform::etcd {
@@ -145,7 +145,7 @@ Task<> keep_alive(Engine& engine, LeaseId lease) {
   etcdserverpb::LeaseKeepAliveRequest request;
   request.set_id(lease);
   while (true) {
-    co_await sleep(kOwnLease / 3);
+    co_await skerry::internal::pause_between_rounds(kOwnLease / 3);
     co_await engine.lease_keep_alive(request);
   }
 }

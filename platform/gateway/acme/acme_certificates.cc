@@ -9,6 +9,7 @@
 
 #include "platform/gateway/acme/dns_command.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -202,7 +203,7 @@ Task<> AcmeCertificates::follow_stores() {
       const Host host = state_of(name);
       if (round % kRoundsPerFullRead == 0 || host.is_due() || !host.storage_problem.empty()) co_await synchronize(name);
     }
-    co_await sleep(kStorePollInterval);
+    co_await skerry::internal::pause_between_rounds(kStorePollInterval);
   }
 }
 
@@ -238,7 +239,7 @@ Task<> AcmeCertificates::exchange_with(AcmeStore* store, std::string name) {
 }
 
 Task<> AcmeCertificates::order_when_due() {
-  for (;; co_await sleep(kStorePollInterval)) {
+  for (;; co_await skerry::internal::pause_between_rounds(kStorePollInterval)) {
     for (const std::string& name : hosts_ | std::views::keys) {
       Result<> done;
       if (state_of(name).wants_order())

@@ -6,7 +6,7 @@
 #include "platform/gateway/key_folder.h"
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/setup.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/auth/api_keys.h"
 #include "skerry/auth/basic_authenticator.h"
 #include "skerry/auth/introspection.h"
@@ -47,7 +47,7 @@ class JwksProvider final : public CredentialsProvider {
   /// together with the gateway, and requests fail fast after a failed fetch.
   Task<> run() override {
     for (;;) {
-      co_await sleep(kPollInterval);
+      co_await skerry::internal::pause_between_rounds(kPollInterval);
       issuer_->poll();
     }
   }

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "platform/gateway/load_balancing/upstream_client.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/discovery/internal/probes.h"
 
@@ -14,8 +14,6 @@ namespace skerry::platform::gateway {
 namespace {
 
 constexpr std::size_t kMaxHealthResponseBytes = 64 * 1024;
-/// Keeps several gateways, and several upstreams, from checking at the same moment.
-constexpr double kHealthIntervalJitter = 0.1;
 
 class HealthChecker {
  public:
@@ -41,9 +39,8 @@ class HealthChecker {
                                    : ask_http(std::move(head), address);
     const Result<> passed = co_await with_timeout(settings_.timeout, std::move(asking)).result();
     const bool healthy = !instance->health->is_tripped(steady_now());
-    instance->contrary_checks = passed.has_value() == healthy ? 0 : instance->contrary_checks + 1;
-    if (instance->contrary_checks < (healthy ? settings_.unhealthy_threshold : settings_.healthy_threshold)) co_return;
-    instance->contrary_checks = 0;
+    const discovery::CheckThresholds thresholds{settings_.unhealthy_threshold, settings_.healthy_threshold};
+    if (!instance->checks.decides(healthy, passed.has_value(), thresholds) || passed.has_value() == healthy) co_return;
     if (passed) {
       instance->health->clear();
       // The outage that the checks saw is over, so an ejection for it need not run its course.
@@ -87,10 +84,7 @@ Task<> run_health_checks(UpstreamOptions upstream, Live<InstanceList> instances)
   const std::chrono::nanoseconds interval = upstream.settings.health_check->interval;
   if (upstream.settings.health_check->grpc) upstream.protocol = http::Protocol::kHttp2;
   HealthChecker checker(std::move(upstream));
-  while (true) {
-    co_await checker.check_all(instances.get());
-    co_await sleep(backoff_delay({.first = interval, .max = interval, .jitter = kHealthIntervalJitter}, 1));
-  }
+  co_await skerry::internal::run_periodically({interval}, [&] { return checker.check_all(instances.get()); });
 }
 
 }  // namespace skerry::platform::gateway

@@ -11,6 +11,7 @@
 
 #include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/protection/mechanism.h"
+#include "skerry/discovery/internal/repeated_check.h"
 #include "skerry/discovery/outlier.h"
 #include "skerry/http/resolver.h"
 
@@ -35,8 +36,8 @@ struct UpstreamInstance {
   std::atomic<std::uint32_t> in_flight{0};
   /// Until then, the balancer does not take the instance for idle (skerry/http/internal/failing_endpoints.h).
   std::atomic<Mechanism::TimePoint> failing_until{};
-  /// Consecutive active checks that contradict `health`. Only the checker's task uses it.
-  std::uint32_t contrary_checks = 0;
+  /// Only the task of the active health check uses it.
+  discovery::CheckTally checks;
 
   bool is_unhealthy(Mechanism::TimePoint now) const { return health && health->is_active(now); }
   bool is_ejected(ClientKey client, Mechanism::TimePoint now) const {

@@ -5,7 +5,7 @@
 
 #include "platform/kafka/broker/broker.h"
 #include "platform/kafka/protocol/errors.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::platform::kafka {
@@ -96,7 +96,7 @@ Task<> BrokerMetrics::follow_groups(const log::LogStore* store) {
           "kafka_consumergroup_lag_sum", "Records after the offsets that a consumer group has committed",
           {{"consumergroup", group}}, [store, group] { return lag_of_group(*store, group); });
     }
-    co_await sleep(kGroupListInterval);
+    co_await skerry::internal::pause_between_rounds(kGroupListInterval);
   }
 }
 

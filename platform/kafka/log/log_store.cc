@@ -7,8 +7,8 @@
 #include "platform/kafka/log/commit_queue.h"
 #include "platform/kafka/log/durable_log.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
@@ -574,12 +574,11 @@ std::optional<Timestamp> LogStore::newest_recent(const TopicPartition& partition
 // A round that fails, for example on a full disk, is retried at the next interval.
 
 Task<> LogStore::run_maintenance() {
-  while (true) {
-    co_await sleep(options_.maintenance_interval);
-    if (auto maintained = co_await maintain().result(); !maintained)
-      skerry::log::warning("log maintenance failed; retrying at the next interval",
-                           {{"error", maintained.error().message()}});
-  }
+  return skerry::internal::run_periodically(
+      {.interval = options_.maintenance_interval, .pauses_first = true}, [this] { return maintain(); },
+      [](const Error& error) {
+        skerry::log::warning("log maintenance failed; retrying at the next interval", {{"error", error.message()}});
+      });
 }
 
 Task<> LogStore::maintain() {

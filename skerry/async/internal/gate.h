@@ -9,6 +9,7 @@
 
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
+#include "skerry/base/defer.h"
 
 namespace skerry::internal {
 
@@ -35,5 +36,11 @@ class Gate {
   const std::weak_ptr<const void> passes_ = own_;
   std::atomic<bool> is_closed_ = false;
 };
+
+/// Beside shielded work, turns a cancellation into a request to stop. Also ends if someone else sets the event.
+inline Task<> set_on_cancellation(Event* stopping) {
+  const Defer stop([stopping] { stopping->set(); });
+  co_await stopping->wait();
+}
 
 }  // namespace skerry::internal

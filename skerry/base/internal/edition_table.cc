@@ -151,6 +151,8 @@ constexpr Change kChanges[] = {
     {k2027, kService, "runtime.spare_workers",
      "Handlers that compute for long run on spare workers, so that one connection uses all cores. A replaced `Live` "
      "value is freed there too (`RuntimeOptions::spare_workers`)."},
+    {k2027, kService, "runtime.return_memory",
+     "A service that has been almost idle for a second gives the memory that it has freed back to the system."},
     {k2027, kService, "SKERRY_REQUIRE_CONFIG",
      "A service with a registry waits for its published configuration instead of starting with the defaults.", "true"},
     {k2027, kService, "SKERRY_SHED_LOAD",

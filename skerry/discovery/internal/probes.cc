@@ -77,6 +77,10 @@ std::string describe_probe(const HealthCheck& check, net::HostPort address) {
   return (check.kind == CheckKind::kGrpc ? "gRPC " : "TCP ") + target;
 }
 
+std::string describe_result(const HealthCheck& check, net::HostPort address, const Result<>& probed) {
+  return describe_probe(check, std::move(address)) + (probed ? " passed" : " failed: " + probed.error().message());
+}
+
 Task<> probe_tcp(net::HostPort address) { (void)co_await net::connect(std::move(address)); }
 
 Task<ServiceAnswer> probe_service(http::Client& client, std::string expected, net::HostPort address) {

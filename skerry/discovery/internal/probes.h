@@ -37,6 +37,8 @@ Task<> with_probe_timeout(HealthCheck check, Task<> probing);
 
 /// "HTTP GET 127.0.0.1:40001/ready"
 std::string describe_probe(const HealthCheck& check, net::HostPort address);
+/// The same, and " passed" or " failed: " with the reason.
+std::string describe_result(const HealthCheck& check, net::HostPort address, const Result<>& probed);
 
 Task<> probe_tcp(net::HostPort address);
 

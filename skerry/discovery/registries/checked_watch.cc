@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
@@ -14,6 +14,7 @@
 #include "skerry/base/internal/text.h"
 #include "skerry/discovery/internal/activator_metadata.h"
 #include "skerry/discovery/internal/probes.h"
+#include "skerry/discovery/internal/repeated_check.h"
 
 namespace skerry::discovery {
 namespace {
@@ -57,7 +58,7 @@ Task<> CheckedWatch::run() {
       co_await has_unstarted_.wait();
       has_unstarted_.reset();
       for (const std::shared_ptr<Check>& check : std::exchange(unstarted_, {})) {
-        scope.go([this, check] { return race(check_repeatedly(check), check->stop.wait()); });
+        scope.go([this, check] { return race(keep_checking(check), check->stop.wait()); });
       }
     }
   });
@@ -209,29 +210,32 @@ Task<> CheckedWatch::probe(HealthCheck how, net::HostPort address) {
   co_await with_probe_timeout(how, probe_instance(clients, how, std::move(address)));
 }
 
-Task<> CheckedWatch::check_repeatedly(std::shared_ptr<Check> check) {
+Task<> CheckedWatch::keep_checking(std::shared_ptr<Check> check) {
   while (check->how.kind == CheckKind::kTtl) {
     record(*check, judge_heartbeat(*check));
-    co_await sleep(kHeartbeatLookInterval);
+    co_await skerry::internal::pause_between_rounds(kHeartbeatLookInterval);
   }
   const net::HostPort address = co_await net::HostPort::parse(check->instance.address);
-  const std::chrono::milliseconds interval(check->how.interval_ms);
-  const BackoffPolicy pause{.first = interval, .max = interval, .jitter = 0.1};
+  HealthCheck how;
   // The instance may have been dead for long when this process first sees it, so the first failure counts.
-  for (std::uint32_t failures = check->how.failures;; co_await sleep(backoff_delay(pause, 1))) {
-    HealthCheck how = check->how;
-    Result<> probed = co_await probe(how, address).result();
-    // A port with mutual TLS hangs up on a probe, which has no certificate.
-    if (!probed && how.tls && probed.error().code() != Code::kDeadlineExceeded &&
-        !is_unhealthy_answer(probed.error())) {
-      how.kind = CheckKind::kTcp;
-      probed = co_await probe(how, address).result();
-    }
-    failures = probed ? 0 : std::min(failures + 1, how.failures);
-    if (!probed && failures < how.failures) continue;
-    const std::string outcome = probed ? " passed" : " failed: " + probed.error().message();
-    record(*check, {probed.has_value(), describe_probe(how, address) + outcome});
-  }
+  const RepeatedCheck repeated{.rounds = {std::chrono::milliseconds(check->how.interval_ms)},
+                               .thresholds = {check->how.failures},
+                               .is_healthy = false};
+  co_await check_repeatedly(
+      repeated,
+      [&]() -> Task<> {
+        how = check->how;
+        Result<> probed = co_await probe(how, address).result();
+        if (probed || !how.tls || probed.error().code() == Code::kDeadlineExceeded ||
+            is_unhealthy_answer(probed.error()))
+          co_return co_await std::move(probed);
+        // A port with mutual TLS hangs up on a probe, which has no certificate.
+        how.kind = CheckKind::kTcp;
+        co_await probe(how, address);
+      },
+      [&](Result<> probed) -> Task<> {
+        co_return record(*check, {probed.has_value(), describe_result(how, address, probed)});
+      });
 }
 
 }  // namespace skerry::discovery

@@ -63,7 +63,7 @@ class CheckedWatch {
   void plan_checks(Service& service);
   static void append_entries(const Service& service, std::vector<etcd::KeyValue>& entries);
   Task<> complete();
-  Task<> check_repeatedly(std::shared_ptr<Check> check);
+  Task<> keep_checking(std::shared_ptr<Check> check);
   Result<http::Client*> client_for(const HealthCheck& how);
   Task<> probe(HealthCheck how, net::HostPort address);
   HealthVerdict judge_heartbeat(const Check& check) const;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "skerry/async/finally.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -101,7 +102,7 @@ Task<> ConsulRegistrar::deregister_from(std::size_t agent) {
 // Removes what earlier agents still have once they answer again.
 Task<> ConsulRegistrar::tidy_repeatedly() {
   for (;;) {
-    co_await sleep(options_.session.ttl);
+    co_await skerry::internal::pause_between_rounds(options_.session.ttl);
     const std::set<std::size_t> agents = used_;
     for (const std::size_t agent : agents) {
       if (failures_ == 0 && home_ != agent) co_await deregister_from(agent);

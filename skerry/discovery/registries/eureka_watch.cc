@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -170,7 +171,7 @@ Task<std::string> EurekaWatch::renew_unless_renewed(std::string path, std::strin
 // Eureka expects renewals of every entry, and stops evicting dead instances if too many are missing.
 Task<> EurekaWatch::renew_persistent_entries() {
   for (TextMap renewals;;) {
-    co_await sleep(client_.settings().renew_interval);
+    co_await skerry::internal::pause_between_rounds(client_.settings().renew_interval);
     const std::set<std::string> followed = checked_.services();
     TextMap former = std::exchange(renewals, {});
     for (const auto& [path, entry] : entries_) {

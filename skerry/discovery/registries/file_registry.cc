@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/discovery/registries/registry_url.h"
 
 namespace skerry::discovery {
@@ -83,7 +83,7 @@ Result<std::vector<Instance>> FileRegistry::parse(const Result<std::string>& tex
 Task<> FileRegistry::watch_instances(RegistryWatch watcher) {
   std::optional<std::string> seen;
   std::optional<std::string> taken;
-  for (;; co_await sleep(kInstanceFilePoll)) {
+  for (;; co_await skerry::internal::pause_between_rounds(kInstanceFilePoll)) {
     const Result<std::string> text = co_await blocking([path = path_] { return read_edited_file(path); }).result();
     const std::string content = text ? *text : text.error().message();
     if (std::exchange(seen, content).value_or(content) != content || taken == content) continue;

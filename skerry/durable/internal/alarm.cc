@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/durable/internal/alarm.h"
 
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/timeout.h"
 #include "skerry/telemetry/log.h"
 
@@ -32,7 +32,7 @@ Task<> keep_pruning(std::chrono::milliseconds interval, const char* failure, std
   for (;;) {
     const Result<bool> has_more = co_await prune().result();
     if (!has_more) log::warning(failure, {{"error", has_more.error().to_string()}});
-    co_await sleep(has_more.value_or(false) ? kPauseBetweenBatches : interval);
+    co_await skerry::internal::pause_between_rounds(has_more.value_or(false) ? kPauseBetweenBatches : interval);
   }
 }
 

@@ -8,8 +8,8 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/internal/other_workers.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
-#include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
@@ -172,15 +172,13 @@ Task<> BusState::send(OutgoingEvent event) {
 }
 
 Task<> BusState::resend_dead_letters() {
-  for (;;) {
-    const Result<std::int64_t> left = co_await dead_letter_writer_->send_unsent().result();
-    if (left) {
-      metrics_.unsent_dead_letters.set(static_cast<double>(*left));
-    } else {
-      log::warning("cannot read the unsent dead letters", {{"error", left.error().to_string()}});
-    }
-    co_await sleep(kResendInterval);
-  }
+  return skerry::internal::run_periodically(
+      {kResendInterval},
+      [this]() -> Task<> {
+        const std::int64_t left = co_await dead_letter_writer_->send_unsent();
+        metrics_.unsent_dead_letters.set(static_cast<double>(left));
+      },
+      [](const Error& error) { log::warning("cannot read the unsent dead letters", {{"error", error.to_string()}}); });
 }
 
 Task<> BusState::check_holds(std::string topic, std::string group) {
@@ -190,7 +188,7 @@ Task<> BusState::check_holds(std::string topic, std::string group) {
       log::warning("cannot check whether the dead letters of held keys still exist",
                    {{"topic", topic}, {"group", group}, {"error", checked.error().to_string()}});
     }
-    co_await sleep(kHoldCheckInterval);
+    co_await skerry::internal::pause_between_rounds(kHoldCheckInterval);
   }
 }
 
@@ -198,7 +196,7 @@ Task<> BusState::check_holds(std::string topic, std::string group) {
 Task<> BusState::check_retry_queue(std::string topic, std::string group) {
   const RetryQueue queue(*options_.database, group);
   for (;;) {
-    co_await sleep(kRetryQueueCheckInterval);
+    co_await skerry::internal::pause_between_rounds(kRetryQueueCheckInterval);
     const Result<> checked = co_await fold_retry_queue(&queue, *admin_, topic).result();
     if (checked) continue;
     log::warning("cannot check whether the partitions in the retry queue still exist",

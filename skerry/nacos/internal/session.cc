@@ -4,6 +4,7 @@
 #include <atomic>
 #include <utility>
 
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -170,7 +171,7 @@ Task<> Session::answer_repeatedly() {
 
 Task<> Session::check_repeatedly() {
   for (;;) {
-    co_await sleep(kHealthCheckInterval);
+    co_await skerry::internal::pause_between_rounds(kHealthCheckInterval);
     // More patient than a call, because giving up takes the session's instance out of the registry.
     (void)co_await ask(envelope_for("HealthCheckRequest", boost::json::object()), 2 * settings_.timeout);
   }

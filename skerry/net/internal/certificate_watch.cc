@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -133,7 +134,7 @@ Task<> watch_certificates() {
     Result<std::vector<CertificateStatus>> statuses = std::vector<CertificateStatus>();
     if (!is_idle) statuses = co_await blocking(check_for_watch).result();
     if (statuses) export_statuses(*statuses, exported);
-    co_await sleep(is_idle ? kIdleWatchInterval : kTlsFileInterval);
+    co_await skerry::internal::pause_between_rounds(is_idle ? kIdleWatchInterval : kTlsFileInterval);
   }
 }
 

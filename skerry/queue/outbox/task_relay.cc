@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/queue/outbox/task_relay.h"
 
+#include "skerry/async/internal/gate.h"
 #include "skerry/async/internal/other_workers.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/defer.h"
@@ -23,13 +25,8 @@ constexpr BackoffPolicy kResendBackoff{.first = std::chrono::milliseconds(500), 
 
 Task<> TaskRelay::run() {
   Task<> relaying = race(with_scope([this](Scope& scope) { return claim_batches(scope); }), limit_stopping());
-  return race(stop_on_cancellation(), maintain(), outbox_.keep_on_agenda(),
+  return race(skerry::internal::set_on_cancellation(&stopping_), maintain(), outbox_.keep_on_agenda(),
               shielded(std::chrono::nanoseconds::max(), std::move(relaying)));
-}
-
-Task<> TaskRelay::stop_on_cancellation() {
-  const Defer stop([this] { stopping_.set(); });
-  co_await stopping_.wait();
 }
 
 Task<> TaskRelay::limit_stopping() {
@@ -53,7 +50,7 @@ Task<> TaskRelay::maintain() {
     }
     const Result<> removed = co_await outbox_.remove_expired_keys().result();
     if (!backlog || !removed) warn_of_database(backlog ? removed.error() : backlog.error());
-    co_await sleep(kMaintenanceInterval);
+    co_await skerry::internal::pause_between_rounds(kMaintenanceInterval);
   }
 }
 
@@ -105,11 +102,9 @@ Task<> TaskRelay::send(Batch& batch) {
 Task<> TaskRelay::keep_claimed(Batch& batch) {
   std::vector<std::int64_t> positions;
   for (const TaskOutbox::Claimed& row : batch) positions.push_back(row.position);
-  for (;;) {
-    co_await sleep(kClaimTimeout / 3);
-    const Result<> hidden = co_await outbox_.hide(positions, kClaimTimeout).result();
-    if (!hidden) warn_of_database(hidden.error());
-  }
+  co_await skerry::internal::run_periodically(
+      {.interval = kClaimTimeout / 3, .pauses_first = true}, [&] { return outbox_.hide(positions, kClaimTimeout); },
+      [this](const Error& error) { warn_of_database(error); });
 }
 
 Task<> TaskRelay::settle(Batch& batch) {

@@ -25,7 +25,6 @@ class TaskRelay {
   /// Several, so that a task on which the broker hangs does not hold up the later ones.
   static constexpr std::size_t kMaxBatches = 4;
 
-  Task<> stop_on_cancellation();
   Task<> limit_stopping();
   Task<> maintain();
   Task<> claim_batches(Scope& scope);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -170,7 +171,7 @@ Task<> WatchfulMember::keep_up() {
           "permissions",
           {{"queue", lanes_.queue()}, {"error", tidied.error().to_string()}});
     }
-    co_await sleep(kLaneUpkeepInterval);
+    co_await skerry::internal::pause_between_rounds(kLaneUpkeepInterval);
   }
 }
 

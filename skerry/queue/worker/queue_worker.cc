@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/queue/worker/queue_worker.h"
 
+#include "skerry/async/internal/gate.h"
 #include "skerry/async/internal/request_label.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
@@ -49,12 +50,8 @@ QueueWorker::QueueWorker(Storage& storage, TaskOutbox* outbox, UntypedHandler ha
 
 // Cancellation only requests the stop, so that running handlers get their drain_timeout.
 Task<> QueueWorker::run() {
-  return race(stop_on_cancellation(), shielded(std::chrono::nanoseconds::max(), run_until_stopped()));
-}
-
-Task<> QueueWorker::stop_on_cancellation() {
-  const Defer stop([this] { stopping_.set(); });
-  co_await stopping_.wait();
+  return race(skerry::internal::set_on_cancellation(&stopping_),
+              shielded(std::chrono::nanoseconds::max(), run_until_stopped()));
 }
 
 Task<> QueueWorker::run_until_stopped() {

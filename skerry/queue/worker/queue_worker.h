@@ -25,7 +25,6 @@ class QueueWorker {
 
  private:
   Task<> run_until_stopped();
-  Task<> stop_on_cancellation();
   /// Works until a stop, a rebalance or a lost connection, and then drains the leases.
   Task<> work_and_drain();
   Task<> handle(std::unique_ptr<Lease> lease);

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "skerry/async/go.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
@@ -96,7 +96,7 @@ Task<> Topology::catch_up() {
 
 Task<> Topology::keep_current() {
   for (;;) {
-    co_await sleep(kBlockedPollInterval);
+    co_await skerry::internal::pause_between_rounds(kBlockedPollInterval);
     if (schedule_.should_poll_while_blocked(steady_now())) refresh_in_background();
   }
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/async/internal/other_workers.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/durable/internal/agenda.h"
@@ -232,22 +233,20 @@ Task<std::vector<PendingCall>> RunnerLoop::conclude_transaction(PendingCall call
 }
 
 Task<> RunnerLoop::renew() {
-  for (;;) {
-    co_await sleep(state_.options().lease / 3);
-    if (!is_calling_) continue;
-    const std::int64_t until_ms = state_.now_ms() + state_.options().lease.count();
-    const Result<> renewed = co_await renew_leases(state_.database(), state_.owner(), until_ms).result();
-    if (!renewed) log::warning("cannot renew saga leases", {{"error", renewed.error().to_string()}});
-  }
+  return skerry::internal::run_periodically(
+      {.interval = state_.options().lease / 3, .pauses_first = true},
+      [this]() -> Task<> {
+        const std::int64_t until_ms = state_.now_ms() + state_.options().lease.count();
+        if (is_calling_) co_await renew_leases(state_.database(), state_.owner(), until_ms);
+      },
+      [](const Error& error) { log::warning("cannot renew saga leases", {{"error", error.to_string()}}); });
 }
 
 // Apart from renew(), which must not wait for a locked row.
 Task<> RunnerLoop::watch_leases() {
-  for (;;) {
-    co_await sleep(state_.options().lease);
-    const Result<> released = co_await release_idle_leases().result();
-    if (!released) log::warning("cannot check saga leases", {{"error", released.error().to_string()}});
-  }
+  return skerry::internal::run_periodically(
+      {.interval = state_.options().lease, .pauses_first = true}, [this] { return release_idle_leases(); },
+      [](const Error& error) { log::warning("cannot check saga leases", {{"error", error.to_string()}}); });
 }
 
 // A failover that loses commits can bring back a row that waits for a call which this runner has finished. Nobody
@@ -271,7 +270,7 @@ Task<> RunnerLoop::keep_house() {
     // Drop entries for sagas that another instance has advanced.
     const std::int64_t old_ms = state_.now_ms() - 2 * kMaxPause.count();
     std::erase_if(deferred_, [&](const auto& deferred) { return deferred.second.until_ms < old_ms; });
-    co_await sleep(kHouseInterval);
+    co_await skerry::internal::pause_between_rounds(kHouseInterval);
   }
 }
 

@@ -8,7 +8,9 @@
 
 #include "skerry/async/crash_report.h"
 #include "skerry/async/go.h"
+#include "skerry/async/internal/freed_memory.h"
 #include "skerry/async/internal/other_workers.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
@@ -80,7 +82,7 @@ constexpr auto kExportGrace = 2s;
 // A library may install its own handlers whenever it is first used.
 Task<> keep_reclaiming(SignalSet* signals) {
   for (;;) {
-    co_await sleep(1s);
+    co_await skerry::internal::pause_between_rounds(1s);
     signals->reclaim();
   }
 }
@@ -803,6 +805,7 @@ Task<> ServiceState::watch_for_stop(Scope& scope) {
 Task<> ServiceState::start_and_stay(Scope& scope) {
   if (signals_ != nullptr) {
     if (!is_platform_command()) scope.go(keep_reclaiming, signals_.get());
+    if (edition::has("runtime.return_memory")) scope.go(keep_returning_freed_memory);
     scope.go([this] {
       return stop_by_signal(*signals_, [this](int signal) {
         log::info("stopping", {{"signal", skerry::internal::signal_description(signal)}, {"change", "stop"}});

@@ -12,7 +12,7 @@
 #include "platform/collector/alerts/prometheus_values.h"
 #include "platform/collector/storage/damage.h"
 #include "skerry/async/blocking.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/base/ids.h"
 #include "skerry/telemetry/log.h"
 
@@ -209,7 +209,7 @@ Result<> SilenceStore::write(std::string_view text) {
 
 Task<> SilenceStore::keep_saved() {
   for (;;) {
-    co_await sleep(kSilenceSaveInterval);
+    co_await skerry::internal::pause_between_rounds(kSilenceSaveInterval);
     if (!has_unsaved_changes_) continue;
     // The change has logged its warning.
     (void)co_await blocking([this] {

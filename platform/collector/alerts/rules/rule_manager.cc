@@ -5,6 +5,7 @@
 
 #include "platform/collector/alerts/rules/generated_rules.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
@@ -68,7 +69,7 @@ RuleManager::FileContents RuleManager::read_files() const {
 Task<> RuleManager::follow_files() {
   FileContents seen = applied_;
   for (;;) {
-    co_await sleep(std::min(settings_.evaluation_interval, kMaxReloadInterval));
+    co_await skerry::internal::pause_between_rounds(std::min(settings_.evaluation_interval, kMaxReloadInterval));
     FileContents contents = co_await blocking([this] { return read_files(); });
     // An editor may be in the middle of saving, so a change must be seen twice.
     if (std::exchange(seen, contents) != contents || contents == applied_) continue;

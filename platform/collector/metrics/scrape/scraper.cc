@@ -12,8 +12,8 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
@@ -99,7 +99,7 @@ Task<> Scraper::run() {
       update_targets(scope, client);
       if (directory_ != nullptr && directory_->is_ready() && !std::exchange(has_looked_back, true))
         co_await end_departed();
-      co_await sleep(std::min(settings_.interval, kTargetRefreshInterval));
+      co_await skerry::internal::pause_between_rounds(std::min(settings_.interval, kTargetRefreshInterval));
     }
   });
 }
@@ -119,7 +119,7 @@ Task<> Scraper::follow_name(net::HostPort name) {
     // After a failure the name itself is scraped, and that scrape reports the cause.
     const Result<std::vector<net::Address>> addresses = co_await net::resolve(name).result();
     finder_.set_addresses(name, addresses.value_or(std::vector<net::Address>()));
-    co_await sleep(std::max(settings_.interval, kTargetRefreshInterval));
+    co_await skerry::internal::pause_between_rounds(std::max(settings_.interval, kTargetRefreshInterval));
   }
 }
 

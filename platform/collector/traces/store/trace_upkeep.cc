@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "skerry/async/blocking.h"
-#include "skerry/async/sleep.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::platform::collector {
@@ -38,7 +38,7 @@ Task<> keep_trace_store(TraceStore* store) {
     }
     if (const std::optional<Error> failure = store->take_removal_failure()) log::error(failure->message());
     before = after;
-    co_await sleep(kUpkeepInterval);
+    co_await skerry::internal::pause_between_rounds(kUpkeepInterval);
   }
 }
 
