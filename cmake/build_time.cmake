@@ -25,7 +25,8 @@ set(SKERRY_HEADERS_platform ${SKERRY_HEADERS_network}
 # takes a quarter less time.
 set(SKERRY_RARELY_RUN cmd/skerry skerry/config skerry/nacos skerry/schedule skerry/testing "skerry/[a-z]+/testing"
   "platform/(backup|check|dashboard|data_move|deploy|dev|hosting|identity|image|mcp|operations|project|release)"
-  "platform/(database|scaling|settings|supervisor|collector/alerts|collector/profiles)" tests/conformance)
+  "platform/(control|database|scaffold|scaling|settings|standalone|supervisor|collector/alerts|collector/profiles)"
+  tests/conformance)
 list(JOIN SKERRY_RARELY_RUN "|" SKERRY_RARELY_RUN)
 
 # The set for the current folder.

@@ -11,7 +11,6 @@
 #include "cmd/skerry/await/await_command.h"
 #include "cmd/skerry/backup/backup_commands.h"
 #include "cmd/skerry/check/check_command.h"
-#include "cmd/skerry/collector/collector_command.h"
 #include "cmd/skerry/commit.h"
 #include "cmd/skerry/ctl/alerting_commands.h"
 #include "cmd/skerry/ctl/console_commands.h"
@@ -19,18 +18,14 @@
 #include "cmd/skerry/ctl/ctl_command.h"
 #include "cmd/skerry/ctl/profile_command.h"
 #include "cmd/skerry/ctl/release_commands.h"
-#include "cmd/skerry/dashboard/dashboard_command.h"
 #include "cmd/skerry/db/db_command.h"
 #include "cmd/skerry/deploy/deploy_command.h"
 #include "cmd/skerry/dev/dev_command.h"
-#include "cmd/skerry/etcd/etcd_command.h"
 #include "cmd/skerry/gateway/command_line.h"
 #include "cmd/skerry/image/image_command.h"
-#include "cmd/skerry/kafka/kafka_command.h"
 #include "cmd/skerry/mcp/mcp_command.h"
 #include "cmd/skerry/migrate/migrate_command.h"
-#include "cmd/skerry/new/add_command.h"
-#include "cmd/skerry/new/new_command.h"
+#include "cmd/skerry/new/new_commands.h"
 #include "cmd/skerry/rules/rules_command.h"
 #include "cmd/skerry/schema/schema_command.h"
 #include "cmd/skerry/server_options.h"
@@ -38,6 +33,11 @@
 #include "cmd/skerry/simulate/simulate_command.h"
 #include "cmd/skerry/triggers/triggers_command.h"
 
+#include "platform/dev/dev_process.h"
+#include "platform/standalone/standalone_collector.h"
+#include "platform/standalone/standalone_dashboard.h"
+#include "platform/standalone/standalone_etcd.h"
+#include "platform/standalone/standalone_kafka.h"
 #include "skerry/async/crash_report.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/version.h"
@@ -45,6 +45,7 @@
 namespace {
 
 using namespace skerry::cmd;
+namespace platform = skerry::platform;
 
 constexpr const char* kRestore = "restore";
 constexpr const char* kCheck = "check";
@@ -57,14 +58,14 @@ void add_allowed_host_option(CLI::App& command, std::vector<std::string>& hosts)
       ->allow_extra_args(false);
 }
 
-void add_kafka_property_options(CLI::App& command, skerry::platform::DevOptions& options) {
+void add_kafka_property_options(CLI::App& command, platform::DevOptions& options) {
   command.add_option("--kafka-config", options.kafka_config, "File of Kafka client properties for the services")
       ->envname("SKERRY_KAFKA_CONFIG");
   command.add_option("--kafka-property", options.kafka_properties, "A Kafka client property as KEY=VALUE; repeatable")
       ->allow_extra_args(false);
 }
 
-CLI::App* add_new_command(CLI::App& app, NewOptions& options) {
+CLI::App* add_new_command(CLI::App& app, platform::scaffold::NewOptions& options) {
   CLI::App* command = app.add_subcommand("new", "Create the project of a new service");
   command->add_option("NAME", options.name, "Name of the service and of its directory")->required();
   command->add_option("--kind", options.kind, "http, grpc or events")->capture_default_str();
@@ -74,7 +75,7 @@ CLI::App* add_new_command(CLI::App& app, NewOptions& options) {
   return command;
 }
 
-CLI::App* add_add_command(CLI::App& app, AddOptions& options) {
+CLI::App* add_add_command(CLI::App& app, platform::scaffold::AddOptions& options) {
   CLI::App* command = app.add_subcommand("add", "Add a service to the project in or above the current directory");
   command->add_option("NAME", options.name, "Name of the service and of its directory in services/")->required();
   command->add_option("--kind", options.kind, "http, grpc or events")->capture_default_str();
@@ -91,7 +92,7 @@ void add_project_file_commands(CLI::App& app, std::string& file) {
   app.add_subcommand(kSchema, "Print the JSON Schema of the project file, for editors");
 }
 
-CLI::App* add_deploy_command(CLI::App& app, skerry::platform::DeployOptions& options) {
+CLI::App* add_deploy_command(CLI::App& app, platform::DeployOptions& options) {
   CLI::App* command = app.add_subcommand("deploy", "Print a project's manifests for Kubernetes or Knative");
   command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
   command->add_option("--image", options.image, "Each service's image, such as registry.example/{name}:1.0")
@@ -118,7 +119,7 @@ CLI::App* add_deploy_command(CLI::App& app, skerry::platform::DeployOptions& opt
   return command;
 }
 
-CLI::App* add_image_command(CLI::App& app, skerry::platform::ImageOptions& options) {
+CLI::App* add_image_command(CLI::App& app, platform::ImageOptions& options) {
   CLI::App* command = app.add_subcommand("image", "Build a project's container images, without a container engine");
   command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
   command->add_option("NAME", options.names, "A service, or skerry for the platform; default: all");
@@ -148,15 +149,15 @@ class ClusterCommands {
   }
 
  private:
-  skerry::platform::DeployOptions deploy_options_;
-  skerry::platform::ImageOptions image_options_;
+  platform::DeployOptions deploy_options_;
+  platform::ImageOptions image_options_;
   std::vector<std::string> targets_;
   CLI::App* deploy_;
   CLI::App* image_;
   CLI::App* await_;
 };
 
-CLI::App* add_dev_command(CLI::App& app, skerry::platform::DevOptions& options) {
+CLI::App* add_dev_command(CLI::App& app, platform::DevOptions& options) {
   CLI::App* command = options.is_production
                           ? app.add_subcommand("run", "Run a project file in production, on one machine or a few")
                           : app.add_subcommand("dev", "Run the platform and the services of a project file");
@@ -195,7 +196,7 @@ void add_overlay_options(CLI::App& app) {
     add_overlay_option(*app.get_subcommand(command));
 }
 
-CLI::App* add_etcd_command(CLI::App& app, EtcdCommand& options, std::string& snapshot) {
+CLI::App* add_etcd_command(CLI::App& app, platform::EtcdCommand& options, std::string& snapshot) {
   CLI::App* command = app.add_subcommand("etcd", "Run a standalone registry (etcd v3 API)");
   add_server_options(*command, options, "127.0.0.1:2379", ".skerry/etcd");
   command
@@ -220,7 +221,7 @@ CLI::App* add_etcd_command(CLI::App& app, EtcdCommand& options, std::string& sna
       ->check(CLI::Range(1, 1'000'000))
       ->capture_default_str();
   command->add_option("--max-request-bytes", options.max_request_bytes, "Maximum size of a write request")
-      ->check(CLI::Range(std::size_t{1024}, skerry::platform::etcd::kLargestRequestBytes))
+      ->check(CLI::Range(std::size_t{1024}, platform::etcd::kLargestRequestBytes))
       ->capture_default_str();
   CLI::App* restore =
       command->add_subcommand(kRestore, "Create the data directory from an `etcdctl snapshot save` file");
@@ -229,7 +230,7 @@ CLI::App* add_etcd_command(CLI::App& app, EtcdCommand& options, std::string& sna
   return command;
 }
 
-CLI::App* add_kafka_command(CLI::App& app, KafkaCommand& options) {
+CLI::App* add_kafka_command(CLI::App& app, platform::KafkaCommand& options) {
   CLI::App* command = app.add_subcommand("kafka", "Run a standalone event broker (Kafka protocol)");
   add_server_options(*command, options, "127.0.0.1:9092", ".skerry/kafka");
   command->add_option("--advertise", options.advertise,
@@ -254,9 +255,9 @@ CLI::App* add_kafka_command(CLI::App& app, KafkaCommand& options) {
                    "Time between two rounds of retention and compaction")
       ->check(CLI::Range(10, 86'400'000))
       ->capture_default_str();
-  for (const auto& [key, value, upper_bound, description] : skerry::platform::kafka::kLimitSettings) {
+  for (const auto& [key, value, upper_bound, description] : platform::kafka::kLimitSettings) {
     const std::string help(description.substr(0, description.rfind('.')));
-    command->add_option(skerry::platform::kafka::limit_flag(key), options.limits.*value, help)
+    command->add_option(platform::kafka::limit_flag(key), options.limits.*value, help)
         ->check(CLI::Range(1, static_cast<int>(upper_bound)))
         ->capture_default_str();
   }
@@ -268,7 +269,7 @@ CLI::App* add_kafka_command(CLI::App& app, KafkaCommand& options) {
   return command;
 }
 
-CLI::App* add_collector_command(CLI::App& app, CollectorCommand& options) {
+CLI::App* add_collector_command(CLI::App& app, platform::CollectorCommand& options) {
   CLI::App* command = app.add_subcommand("collector", "Run a standalone collector of traces, metrics and logs");
   add_server_options(*command, options, "127.0.0.1:4317", ".skerry/traces");
   command->add_option("FILE", options.project_file, "A project file with a telemetry section");
@@ -288,7 +289,7 @@ CLI::App* add_collector_command(CLI::App& app, CollectorCommand& options) {
   return command;
 }
 
-CLI::App* add_dashboard_command(CLI::App& app, DashboardCommand& options) {
+CLI::App* add_dashboard_command(CLI::App& app, platform::DashboardCommand& options) {
   CLI::App* command = app.add_subcommand("dashboard", "Run a standalone dashboard");
   add_server_options(*command, options, "127.0.0.1:8000", ".skerry/dashboard");
   command->add_option("FILE", options.project_file, "A project file with a platform section");
@@ -321,7 +322,7 @@ CLI::App* add_rules_command(CLI::App& app, RulesOptions& options) {
   return command;
 }
 
-CLI::App* add_mcp_command(CLI::App& app, DashboardArguments& arguments) {
+CLI::App* add_mcp_command(CLI::App& app, platform::DashboardArguments& arguments) {
   CLI::App* command = app.add_subcommand(
       "mcp", "Serve services, logs, traces and problems to a coding assistant (Model Context Protocol on stdio)");
   add_dashboard_options(*command, arguments);
@@ -355,11 +356,11 @@ int run_rules_command(const CLI::App& command, const RulesOptions& options) {
   return test_rules(options.files);
 }
 
-int run_dev_command(const CLI::App& command, skerry::platform::DevOptions options) {
+int run_dev_command(const CLI::App& command, platform::DevOptions options) {
   options.free_ports = command.count("--ports") > 0;
   if (options.etcd == "") options.etcd.reset();
   if (options.kafka == "") options.kafka.reset();
-  return run_dev(std::move(options));
+  return platform::run_dev(std::move(options));
 }
 
 void list_service_commands(CLI::App& app) {
@@ -413,28 +414,28 @@ int main(int argc, char** argv) {
   app.require_subcommand(1);
   app.failure_message(CLI::FailureMessage::help);
 
-  NewOptions project;
+  platform::scaffold::NewOptions project;
   CLI::App* new_command = add_new_command(app, project);
-  AddOptions added;
+  platform::scaffold::AddOptions added;
   CLI::App* add_command = add_add_command(app, added);
   SimulateCommand simulate(app);
   std::string checked_file = "skerry.yaml";
   add_project_file_commands(app, checked_file);
-  skerry::platform::DevOptions dev;
+  platform::DevOptions dev;
   CLI::App* dev_command = add_dev_command(app, dev);
-  skerry::platform::DevOptions production = production_defaults();
+  platform::DevOptions production = production_defaults();
   add_dev_command(app, production);
   ClusterCommands cluster(app);
-  EtcdCommand etcd;
+  platform::EtcdCommand etcd;
   std::string snapshot;
   CLI::App* etcd_command = add_etcd_command(app, etcd, snapshot);
-  KafkaCommand kafka;
+  platform::KafkaCommand kafka;
   CLI::App* kafka_command = add_kafka_command(app, kafka);
-  CollectorCommand collector;
+  platform::CollectorCommand collector;
   CLI::App* collector_command = add_collector_command(app, collector);
   CLI::App* gateway_command = app.add_subcommand("gateway", "Run a standalone API gateway");
   GatewayCommandLine gateway(*gateway_command);
-  DashboardCommand dashboard;
+  platform::DashboardCommand dashboard;
   CLI::App* dashboard_command = add_dashboard_command(app, dashboard);
   list_service_commands(app);
 
@@ -451,7 +452,7 @@ int main(int argc, char** argv) {
   CLI::App* migrate_command = add_migrate_command(app, migrate);
   RulesOptions rules;
   CLI::App* rules_command = add_rules_command(app, rules);
-  DashboardArguments mcp;
+  platform::DashboardArguments mcp;
   CLI::App* mcp_command = add_mcp_command(app, mcp);
   add_overlay_options(app);
 

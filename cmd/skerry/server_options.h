@@ -8,16 +8,15 @@
 #include <cstdlib>
 #include <string>
 
-#include "cmd/skerry/server_command.h"
-
 #include "platform/settings/project_source.h"
+#include "platform/standalone/server_command.h"
 
 namespace skerry::cmd {
 
 /// Exit code for usage errors.
 inline constexpr int kWrongUse = 2;
 
-inline void add_server_options(CLI::App& command, ServerCommand& options, const std::string& listen,
+inline void add_server_options(CLI::App& command, platform::ServerCommand& options, const std::string& listen,
                                const std::string& data) {
   options.listen = listen;
   options.data = data;

@@ -9,6 +9,7 @@
 #include <array>
 #include <cerrno>
 
+#include "platform/backup/catalog.h"
 #include "platform/backup/data_identity.h"
 #include "platform/backup/log_snapshot.h"
 #include "platform/backup/saved_releases.h"
@@ -115,6 +116,11 @@ Result<disk::DirectoryLock> claim_directory(const Path& target) {
   return lock;
 }
 
+Result<Manifest> naming_damage(Result<Manifest> manifest, const std::string& name) {
+  if (manifest || manifest.error().code() != Code::kDataLoss) return manifest;
+  return fail(damaged_backup(name, manifest.error()));
+}
+
 }  // namespace
 
 Result<disk::DirectoryLock> prepare_download(const Path& data, std::uint64_t bytes) {
@@ -167,6 +173,28 @@ Result<> check_restore_finished(const Path& data) {
         elsewhere.string(), at->path().lexically_relative(elsewhere).string()));
   }
   return {};
+}
+
+Result<Manifest> restore_from_folder(const Path& path, const Path& data) {
+  Result<Path> chosen = choose_backup(path);
+  if (!chosen) return fail(std::move(chosen));
+  if (*chosen != path) {
+    const Manifest newest = read_manifest(*chosen).value_or(Manifest());
+    if (Result<> whole = check_no_loss(*chosen, newest.lineage.value_or(Lineage())); !whole)
+      return fail(std::move(whole));
+  }
+  return naming_damage(restore_backup(*chosen, data), *chosen);
+}
+
+Result<Manifest> verify_for_restore(const Path& backup) {
+  const std::string name = backup.string();
+  Result<Manifest> manifest = naming_damage(verify_backup(backup), name);
+  if (!manifest) return manifest;
+  if (Result<> starts = check_releases(backup, *manifest); !starts)
+    return fail(std::move(starts).error().annotate(name));
+  if (!manifest->is_guarded() || !manifest->has_losses()) return manifest;
+  return fail(Error::failed_precondition("{} was taken after a loss of data ({}); use an older backup", name,
+                                         manifest->lineage->losses.front()));
 }
 
 }  // namespace skerry::platform::backup

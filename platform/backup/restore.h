@@ -19,6 +19,12 @@ Result<disk::DirectoryLock> prepare_download(const Path& data, std::uint64_t byt
 /// removes what was written.
 Result<Manifest> restore_backup(const Path& backup, const Path& data);
 
+/// Blocks. The same for a `path` as in choose_backup(). The newest backup is refused if it is from after a loss.
+Result<Manifest> restore_from_folder(const Path& path, const Path& data);
+
+/// Blocks. Fails unless the backup is intact, has the programs of its releases, and is from before any loss.
+Result<Manifest> verify_for_restore(const Path& backup);
+
 /// Fails with FAILED_PRECONDITION, and says what to do, if a restore was interrupted or has left files for the operator
 /// to move.
 Result<> check_restore_finished(const Path& data);

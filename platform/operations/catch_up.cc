@@ -3,10 +3,27 @@
 
 #include <algorithm>
 
+#include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 
 namespace skerry::platform {
 namespace {
+
+constexpr std::chrono::seconds kReplayStartTimeout{60};
+constexpr std::chrono::milliseconds kReplayStartInterval{200};
+
+// From then on, no new event overtakes the missing ones, so a paused group can be resumed.
+Task<> await_replay_start(events::Replays& replays, CatchUp entry, std::string id) {
+  for (const auto deadline = steady_now() + kReplayStartTimeout; steady_now() < deadline;) {
+    const std::optional<events::ReplayProgress> replay = co_await replays.progress(entry.topic, entry.group);
+    const auto is_pending = [](const auto& partition) { return partition.status == events::ReplayStatus::kPending; };
+    if (replay && replay->id == id && std::ranges::none_of(replay->partitions, is_pending)) co_return;
+    co_await sleep(kReplayStartInterval);
+  }
+  co_await Error::failed_precondition(
+      "the replay of {} is requested, but {} has not begun it within {} s; see the service's log", entry.topic,
+      entry.group, kReplayStartTimeout.count());
+}
 
 bool covers(const CatchUp& entry, const events::internal::EventGap& gap) {
   return entry.group == gap.group && entry.topic == gap.topic;
@@ -45,6 +62,12 @@ Task<std::vector<CatchUp>> plan_catch_up(skerry::kafka::Admin& admin, events::in
     }
   }
   co_return entries;
+}
+
+Task<> start_catch_up(events::Replays& replays, std::vector<CatchUp> plan) {
+  std::vector<std::string> ids;
+  for (const CatchUp& one : plan) ids.push_back(co_await replays.start(one.topic, one.group, one.since));
+  for (std::size_t i = 0; i < plan.size(); ++i) co_await await_replay_start(replays, plan[i], ids[i]);
 }
 
 }  // namespace skerry::platform

@@ -9,6 +9,7 @@
 
 #include "skerry/events/cloud_event.h"
 #include "skerry/events/internal/event_gaps.h"
+#include "skerry/events/replays.h"
 #include "skerry/kafka/admin.h"
 
 namespace skerry::platform {
@@ -27,5 +28,7 @@ struct CatchUp {
 std::vector<CatchUp> sum_up_gaps(const events::internal::EventGaps& report);
 /// Also asks the broker for those two. The admin client must outlive the task.
 Task<std::vector<CatchUp>> plan_catch_up(skerry::kafka::Admin& admin, events::internal::EventGaps report);
+/// Returns when every group has begun its replay. `replays` must outlive the task.
+Task<> start_catch_up(events::Replays& replays, std::vector<CatchUp> plan);
 
 }  // namespace skerry::platform

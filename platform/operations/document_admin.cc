@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/operations/document_admin.h"
 
+#include <algorithm>
+
 #include "platform/operations/config/line_diff.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
 
 namespace skerry::platform {
 
@@ -73,6 +77,26 @@ Task<std::string> DocumentAdmin::schemas_json() {
   for (const auto& [name, stored] : schemas) json.key(name).raw(stored);
   json.end_object();
   co_return std::move(json).text();
+}
+
+Task<config::DocumentStatus> DocumentAdmin::settled_status(std::chrono::seconds timeout) {
+  constexpr std::chrono::milliseconds kPollInterval{50};
+  for (const auto deadline = steady_now() + timeout;; co_await sleep(kPollInterval)) {
+    config::DocumentStatus found = co_await store_.status(key_);
+    const auto is_pending = [&found](const config::InstanceStatus& one) { return found.is_pending(one); };
+    if (std::ranges::none_of(found.instances, is_pending) || steady_now() >= deadline) co_return found;
+  }
+}
+
+Task<config::Store::Outcome> DocumentAdmin::reencrypt(config::DocumentInfo listed, config::KeyRing keys,
+                                                      config::WriteOptions options) {
+  if (listed.gray) {
+    const config::Document trial = co_await store_.get_version(key_, listed.gray->version);
+    if (co_await keys.reencrypt(trial.text) != trial.text)
+      co_return Error::failed_precondition("its gray release uses an old key; promote or abort that first");
+  }
+  if (listed.revision == 0) co_return config::Store::Outcome();
+  co_return co_await store_.reencrypt(key_, std::move(options));
 }
 
 }  // namespace skerry::platform

@@ -4,6 +4,7 @@
 // config::Store.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -45,6 +46,11 @@ class DocumentAdmin {
   Task<VersionPair> with_defaults(VersionPair versions);
   /// Without a version, restores the last one that all instances had before the current value.
   Task<config::Store::Outcome> rollback(std::optional<std::int64_t> version, config::WriteOptions options);
+  /// Returns when every instance has processed the latest change, or after `timeout`.
+  Task<config::DocumentStatus> settled_status(std::chrono::seconds timeout);
+  /// Publishes the secrets again under the first key. Fails if a gray release would keep an old one.
+  Task<config::Store::Outcome> reencrypt(config::DocumentInfo listed, config::KeyRing keys,
+                                         config::WriteOptions options);
   /// Returns the enforced schemas as one JSON object, by name.
   Task<std::string> schemas_json();
 

@@ -59,7 +59,7 @@ class ConfigureTest(unittest.TestCase):
         shutil.copytree(ROOT / "cmake", self.folder / "package")
         package = shutil.copy(Path(BUILD, "package/skerryConfig.cmake"), self.folder / "package")
         script = self.folder / "old.cmake"
-        template = ROOT / "cmd/skerry/new/templates/common/CMakeLists.txt.in"
+        template = ROOT / "platform/scaffold/templates/common/CMakeLists.txt.in"
         for file in (ROOT / "CMakeLists.txt", template, package):
             script.write_text(f"set(CMAKE_VERSION 3.22.1)\ninclude({file})\n"
                               'message("${skerry_NOT_FOUND_MESSAGE}")')

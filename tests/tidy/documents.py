@@ -13,7 +13,7 @@ SOURCE = re.compile(r"<!-- source: (\S+) -->")
 SERVER_LIMITS = re.compile(
     r"struct (?:ServerOptions|Http1Limits|Http2Options|WebSocketLimits|MultipartLimits) \{(.*?)\n\};", re.DOTALL)
 SAMPLE_FOLDERS = ("examples/hello/", "examples/todo/", "examples/greeter/", "examples/mailer/",
-                  "cmd/skerry/new/templates/")
+                  "platform/scaffold/templates/")
 KEPT_LAMBDA = re.compile(r"\b(?:app|api|routes|bus)(?:\.|->)(?:get|post|put|patch|del|use|subscribe|work|background|"
                          r"on_start|on_stop)(?:<[\w:]+>)?\([^;()\[]*\[&[\],]")
 MEMBER = re.compile(r"^  (?:std::(?:size_t|uint\d+_t|chrono::\w+)|double|RateLimit) (\w+)", re.MULTILINE)

@@ -69,6 +69,9 @@ PLATFORM: dict[str, set[str]] = {
     "dev": SERVERS | {"child", "terminal", "hosting", "project", "identity", "operations", "supervisor", "backup",
                       "check", "release", "hosts"},
     "database": {"child", "project", "supervisor", "backup", "dev"},
+    "control": {"dashboard", "hosting", "supervisor", "backup", "release", "hosts", "dev"},
+    "standalone": SERVERS | {"hosting", "project", "operations"},
+    "scaffold": {"project"},
 }
 # The parts of the program that are a Service.
 SERVICES = ("platform/sidecar/", "cmd/skerry/sidecar/", "cmd/skerry/triggers/", "cmd/skerry/service_command.h")

@@ -11,8 +11,6 @@
 #include "platform/backup/log_snapshot.h"
 #include "platform/backup/repository.h"
 #include "platform/backup/restore.h"
-#include "platform/backup/saved_releases.h"
-#include "platform/backup/verify.h"
 #include "platform/hosting/endpoints_file.h"
 #include "platform/settings/setting_types.h"
 #include "skerry/async/runtime.h"
@@ -47,22 +45,6 @@ Result<T> with_restic(const Result<backup::Restic>& restic, Task<T> (*call)(back
   if (!restic) return fail(restic.error());
   Runtime runtime({.workers = 1});
   return runtime.run([&] { return call(*restic, arguments...); });
-}
-
-Result<backup::Manifest> naming_damage(Result<backup::Manifest> manifest, const std::string& name) {
-  if (manifest || manifest.error().code() != Code::kDataLoss) return manifest;
-  return fail(backup::damaged_backup(name, manifest.error()));
-}
-
-Result<backup::Manifest> restore_from_folder(const backup::Path& path, const backup::Path& data) {
-  Result<backup::Path> chosen = backup::choose_backup(path);
-  if (!chosen) return fail(std::move(chosen));
-  if (*chosen != path) {
-    const backup::Manifest newest = backup::read_manifest(*chosen).value_or(backup::Manifest());
-    if (Result<> whole = backup::check_no_loss(*chosen, newest.lineage.value_or(backup::Lineage())); !whole)
-      return fail(std::move(whole));
-  }
-  return naming_damage(backup::restore_backup(*chosen, data), *chosen);
 }
 
 }  // namespace
@@ -206,22 +188,15 @@ Result<std::string> BackupCommands::list() const {
 Result<std::string> BackupCommands::verify() const {
   Result<backup::Path> chosen = backup::choose_backup(path_);
   if (!chosen) return fail(std::move(chosen));
-  const std::string name = chosen->string();
-  Result<backup::Manifest> manifest = naming_damage(backup::verify_backup(*chosen), name);
+  Result<backup::Manifest> manifest = backup::verify_for_restore(*chosen);
   if (!manifest) return fail(std::move(manifest));
-  if (Result<> starts = backup::check_releases(*chosen, *manifest); !starts)
-    return fail(std::move(starts).error().annotate(name));
-  if (manifest->is_guarded() && manifest->has_losses()) {
-    return fail(Error::failed_precondition("{} was taken after a loss of data ({}); use an older backup", name,
-                                           manifest->lineage->losses.front()));
-  }
-  return fmt::format("{} is intact ({})\n", name, report_contents(*manifest));
+  return fmt::format("{} is intact ({})\n", chosen->string(), report_contents(*manifest));
 }
 
 Result<std::string> BackupCommands::restore() const {
   Result<backup::Manifest> manifest = uses_restic_
                                           ? with_restic(find_restic(), backup::restore_sent_backup, path_, data_)
-                                          : restore_from_folder(path_, data_);
+                                          : backup::restore_from_folder(path_, data_);
   if (!manifest) return fail(std::move(manifest));
   const std::string contents = report_contents(*manifest);
   const Result<> finished = backup::check_restore_finished(data_);

@@ -64,11 +64,11 @@ BOOST_DESCRIBE_STRUCT(ListedSilence, (NewSilence), (id, status))
 
 Task<std::string> call_alert_api(AlertArguments arguments, std::string method, std::string path,
                                  std::string body = {}) {
-  const std::string collector = co_await collector_of(arguments, arguments.collector);
+  const std::string collector = co_await platform::collector_of(arguments, arguments.collector);
   http::Request request = co_await http::request_to(method, collector + "/api/v2" + path, std::move(body));
   if (method != "GET") co_await request.headers.add("content-type", "application/json");
   http::Client client(
-      {.headers = collector_headers(arguments, arguments.collector), .total_timeout = kAlertApiTimeout});
+      {.headers = platform::collector_headers(arguments, arguments.collector), .total_timeout = kAlertApiTimeout});
   Result<http::Response> response = co_await client.send(std::move(request)).result();
   if (!response) co_return std::move(response).error().annotate("the collector's query port");
   if (response->status == 401 || response->status == 403) co_await http::error_for_status(std::move(*response));

@@ -7,13 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
 
-struct AlertArguments : CtlOptions {
+struct AlertArguments : platform::CtlOptions {
   /// The URL of the query port. If empty, read from endpoints.json.
   std::string collector;
   /// Matchers, or the IDs of the silences to expire.

@@ -78,9 +78,9 @@ Task<> run_analyze_command(AnalyzeArguments arguments, std::string& output) {
     if (name == "time" || name == "start" || name == "end") value = co_await analysis_time(value, system_now());
     query.add(name, value);
   }
-  const std::string collector = co_await collector_of(arguments, arguments.collector);
+  const std::string collector = co_await platform::collector_of(arguments, arguments.collector);
   Result<std::string> json =
-      co_await fetch_analysis(collector_headers(arguments, arguments.collector),
+      co_await fetch_analysis(platform::collector_headers(arguments, arguments.collector),
                               collector + "/api/analysis/" + arguments.analysis + "?" + query.to_string())
           .result();
   if (!json) co_await Error(json.error()).annotate("the collector");

@@ -8,13 +8,12 @@
 #include <map>
 #include <string>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
 
-struct AnalyzeArguments : CtlOptions {
+struct AnalyzeArguments : platform::CtlOptions {
   /// The URL of the collector's query port. If empty, read from endpoints.json.
   std::string collector;
   /// The subcommand, which is also the name of the endpoint.

@@ -22,7 +22,7 @@ void add_limit(CLI::App& command, std::size_t& limit) {
       ->capture_default_str();
 }
 
-void add_broker_options(CLI::App& command, CtlOptions& options) {
+void add_broker_options(CLI::App& command, platform::CtlOptions& options) {
   add_common_options(command, options);
   command.add_option("--kafka", options.kafka,
                      "host:port of the event broker; default: SKERRY_KAFKA, then endpoints.json");
@@ -40,19 +40,19 @@ std::optional<Arguments> broker_arguments(const CLI::App* command, Arguments arg
   return arguments;
 }
 
-void add_etcd_options(CLI::App& command, CtlOptions& options) {
+void add_etcd_options(CLI::App& command, platform::CtlOptions& options) {
   command.add_option("--etcd", options.etcd, "URL of the registry; default: SKERRY_ETCD, then endpoints.json");
   command.add_option("--etcd-ca", options.etcd_ca, "CA certificates (PEM) of the registry (default: SKERRY_ETCD_CA)");
   command.add_option("--etcd-cert", options.etcd_cert, "Client certificate (PEM) (default: SKERRY_ETCD_CERT)");
   command.add_option("--etcd-key", options.etcd_key, "Client key (PEM) (default: SKERRY_ETCD_KEY)");
 }
 
-void add_instance_registry_option(CLI::App& command, CtlOptions& options) {
+void add_instance_registry_option(CLI::App& command, platform::CtlOptions& options) {
   command.add_option("--registry", options.registry,
                      "URL of a registry of instances other than etcd (default: SKERRY_REGISTRY)");
 }
 
-void read_etcd_variables(CtlOptions& options) {
+void read_etcd_variables(platform::CtlOptions& options) {
   // An explicit --etcd is not overridden by a variable.
   if (options.registry.empty() && options.etcd.empty())
     options.registry = process_variable("SKERRY_REGISTRY").value_or("");

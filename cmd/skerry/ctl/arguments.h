@@ -46,9 +46,9 @@
 #include "cmd/skerry/ctl/query_command.h"
 #include "cmd/skerry/ctl/replay_command.h"
 #include "cmd/skerry/ctl/schemas_command.h"
-#include "cmd/skerry/ctl/targets.h"
 #include "cmd/skerry/ctl/waiting_command.h"
 
+#include "platform/control/targets.h"
 #include "platform/operations/letter_filter.h"
 #include "platform/operations/listing.h"
 
@@ -56,7 +56,7 @@ namespace skerry::cmd {
 
 enum class DeadLetterAction : std::uint8_t { kList, kShow, kRedrive, kDiscard, kRelease };
 
-struct DeadLetterArguments : CtlOptions {
+struct DeadLetterArguments : platform::CtlOptions {
   DeadLetterAction action = DeadLetterAction::kList;
   std::string topic;
   std::string group;
@@ -77,7 +77,7 @@ struct DeadLetterArguments : CtlOptions {
 
 enum class SagaAction : std::uint8_t { kList, kShow, kRetry, kCompensate };
 
-struct SagaArguments : CtlOptions {
+struct SagaArguments : platform::CtlOptions {
   SagaAction action = SagaAction::kList;
   /// Empty: all services that have sagas.
   std::string service;

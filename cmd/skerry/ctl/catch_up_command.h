@@ -5,13 +5,12 @@
 
 #include <string>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
 
-struct CatchUpArguments : CtlOptions {
+struct CatchUpArguments : platform::CtlOptions {
   std::string service;
   bool dry_run = false;
   bool dismiss = false;

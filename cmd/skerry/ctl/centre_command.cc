@@ -3,12 +3,10 @@
 
 #include <boost/json/value.hpp>
 
-#include <map>
-#include <set>
-
 #include "cmd/skerry/ctl/config_input.h"
 #include "cmd/skerry/ctl/config_text.h"
 
+#include "platform/operations/centre_admin.h"
 #include "platform/operations/document_admin.h"
 #include "platform/operations/printable_text.h"
 #include "skerry/config/internal/centre_url.h"
@@ -56,7 +54,7 @@ class CentreCommand {
     if (action == kImport) co_return co_await import_archive();
     if (action == kList || action == kExport || action == kReencrypt) co_return co_await visit_all();
     const config::ConfigKey key = co_await parse_document_name(arguments_.name);
-    const CentreDocument stored = co_await current(key);
+    const CentreDocument stored = co_await admin_.current(key);
     if (action == kPut || action == kDiff) co_return co_await put_or_compare(key, stored);
     if (stored.name.empty()) co_await Error::not_found("{} does not exist in {}", arguments_.name, arguments_.centre);
     if (action == kDelete) {
@@ -64,7 +62,7 @@ class CentreCommand {
       co_return print("deleted", to_json(stored.name), stored.name + ": deleted\n");
     }
     config::Document document = stored.document;
-    if (arguments_.as_served) document.text = co_await check(document);
+    if (arguments_.as_served) document.text = co_await admin_.check(document);
     if (arguments_.decrypt) document.text = co_await keys_.decrypt(document.text);
     output_ += arguments_.json ? to_json(document) + '\n' : document.text;
   }
@@ -74,41 +72,18 @@ class CentreCommand {
     output_ += arguments_.json ? fmt::format("{{\"{}\":{}}}\n", field, json) : text;
   }
 
-  Result<std::string> check(config::Document& document) const {
-    return config::internal::prepare_document(document, nullptr, choice_.reader.is_spring);
-  }
-
-  // It has no name if it does not exist.
-  Task<CentreDocument> current(config::ConfigKey key) {
-    const config::internal::CentreLayer found = co_await choice_.centre->read(std::move(key));
-    if (found.size() > 1) {
-      co_return Error::failed_precondition("both {} and {} exist; name one with its extension", found[0].name,
-                                           found[1].name);
-    }
-    co_return found.empty() ? CentreDocument() : found.front();
-  }
-
-  static Result<> check_replacement(const CentreDocument& stored, const config::Document& document) {
-    if (stored.is_gray) return fail(Error::failed_precondition("{} has a gray release; end it first", stored.name));
-    const config::Format format = stored.document.format;
-    const bool is_bare_json = format == config::Format::kText && document.format == config::Format::kJson;
-    if (stored.name.empty() || format == document.format || is_bare_json) return {};
-    return fail(Error::invalid_argument("{} has the format {}; keep that, or delete the document first", stored.name,
-                                        to_json(format)));
-  }
-
   Task<> put_or_compare(config::ConfigKey key, CentreDocument stored) {
     std::optional<config::Document> before;
     if (const auto format = config::internal::format_by_extension(key.data_id)) before = config::Document{*format, ""};
     if (!stored.name.empty()) before = stored.document;
     config::Document document = co_await read_config_document(arguments_, keys_, before);
     if (!keys_.empty()) document.text = co_await keys_.reencrypt(document.text);
-    const std::string value = co_await check(document);
+    const std::string value = co_await admin_.check(document);
     if (arguments_.action == ConfigAction::kDiff) {
       const std::string text = platform::labelled_diff("current", stored.document.text, arguments_.file, document.text);
       co_return print("diff", to_json(text), text);
     }
-    co_await check_replacement(stored, document);
+    co_await platform::check_replacement(stored, document);
     if (arguments_.dry_run) co_return print("value", to_json(value), "the syntax is valid\n");
     if (!stored.name.empty() && stored.document == document)
       co_return print("published", "null", stored.name + ": unchanged\n");
@@ -119,78 +94,30 @@ class CentreCommand {
 
   Task<> visit_all() {
     const std::string scope = co_await parse_document_scope(arguments_.name);
-    std::map<std::string, config::ConfigKey> listed;
-    for (const config::ConfigKey& key : co_await choice_.centre->list())
-      listed.emplace(platform::document_name(key), key);
-    config::Archive archive;
-    std::vector<std::string> names;
-    for (const auto& [name, key] : listed) {
-      if (!name.starts_with(scope)) continue;
-      if (arguments_.action == ConfigAction::kList) {
-        names.push_back(name);
-        continue;
-      }
-      config::internal::CentreLayer found = co_await choice_.centre->read(key);
-      for (CentreDocument& stored : found) {
-        if (arguments_.action == ConfigAction::kExport) {
-          if (Result<std::string> valid = check(stored.document); !valid)
-            co_await std::move(valid).error().annotate(name);
-          const bool needs_extension = found.size() > 1 && config::internal::format_by_extension(stored.name);
-          const std::string id = key.data_id + (needs_extension ? stored.name.substr(stored.name.rfind('.')) : "");
-          archive.documents.push_back(
-              {key.namespace_, key.group, id, stored.document.format, stored.document.text, {}});
-          continue;
-        }
-        Result<std::string> text = keys_.reencrypt(stored.document.text);
-        if (!text) co_await Error(text.error()).annotate("keep the old keys: " + name);
-        if (std::exchange(stored.document.text, *text) != *text)
-          names.push_back(co_await choice_.centre->write(key, stored));
-      }
+    if (arguments_.action == ConfigAction::kExport) {
+      const config::Archive archive = co_await admin_.export_documents(scope);
+      if (archive.documents.empty() && !scope.empty()) co_await Error::not_found("no documents in {}", arguments_.name);
+      output_ += archive_text(archive);
+      co_return;
     }
+    Task<std::vector<std::string>> naming =
+        arguments_.action == ConfigAction::kList ? admin_.names(scope) : admin_.reencrypt(scope, keys_);
+    const std::vector<std::string> names = co_await std::move(naming);
     std::string lines;
     for (const std::string& name : names) lines += platform::one_line(name) + '\n';
-    if (arguments_.action != ConfigAction::kExport) co_return print("names", to_json(names), lines);
-    if (archive.documents.empty() && !scope.empty()) co_await Error::not_found("no documents in {}", arguments_.name);
-    output_ += archive_text(archive);
+    print("names", to_json(names), lines);
   }
 
   Task<> import_archive() {
-    const config::Archive archive = co_await read_config_archive(arguments_.file);
-    config::ImportResult result;
-    std::set<std::string> names;
-    std::vector<std::pair<config::ConfigKey, CentreDocument>> planned;
-    for (const config::ArchivedDocument& archived : archive.documents) {
-      const config::ConfigKey key{arguments_.namespace_.empty() ? archived.namespace_ : arguments_.namespace_,
-                                  archived.group, archived.data_id};
-      co_await key.validate();
-      const std::string name = platform::document_name(key);
-      if (!names.insert(name).second) co_await Error::invalid_argument("{} occurs twice; nothing was imported", name);
-      config::Document document{archived.format, archived.text};
-      if (Result<std::string> valid = check(document); !valid) co_await std::move(valid).error().annotate(name);
-      CentreDocument stored = co_await current(key);
-      if (!stored.name.empty() && stored.document == document) {
-        result.unchanged.push_back(name);
-      } else if (stored.name.empty() || arguments_.on_conflict == "overwrite") {
-        co_await check_replacement(stored, document);
-        stored.document = std::move(document);
-        planned.emplace_back(key, std::move(stored));
-        result.published.push_back(name);
-      } else if (arguments_.on_conflict == "skip") {
-        result.skipped.push_back(name);
-      } else {
-        co_await Error::already_exists("nothing was imported: {} exists with other content; see --on-conflict", name);
-      }
-    }
-    for (const auto& [key, stored] : planned) {
-      Result<std::string> written = co_await choice_.centre->write(key, stored).result();
-      if (!written)
-        co_await std::move(written).error().annotate("the import stopped at " + platform::document_name(key));
-    }
+    config::Archive archive = co_await read_config_archive(arguments_.file);
+    const config::ImportResult result =
+        co_await admin_.import_documents(std::move(archive), import_options_of(arguments_));
     output_ += arguments_.json ? to_json(result) + '\n' : import_text(result);
   }
 
   const ConfigArguments arguments_;
   const config::internal::CentreChoice choice_;
+  platform::CentreAdmin admin_{*choice_.centre, choice_.reader.is_spring};
   const config::KeyRing keys_;
   std::string& output_;
 };

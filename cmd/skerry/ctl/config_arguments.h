@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/skerry/ctl/targets.h"
+#include "platform/control/targets.h"
 
 namespace CLI {
 class App;
@@ -39,7 +39,7 @@ enum class ConfigAction : std::uint8_t {
   kImport,
 };
 
-struct ConfigArguments : CtlOptions {
+struct ConfigArguments : platform::CtlOptions {
   ConfigAction action = ConfigAction::kList;
   /// [[NAMESPACE/]GROUP/]DATA_ID; or NAMESPACE[/GROUP[/DATA_ID]] for the commands that work on many documents.
   std::string name;

@@ -5,15 +5,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
-
 #include "cmd/skerry/ctl/centre_command.h"
 #include "cmd/skerry/ctl/config_input.h"
 #include "cmd/skerry/ctl/config_text.h"
 
 #include "platform/operations/document_admin.h"
-#include "skerry/async/sleep.h"
-#include "skerry/base/clock.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/config/archive.h"
@@ -23,8 +19,6 @@
 
 namespace skerry::cmd {
 namespace {
-
-constexpr std::chrono::milliseconds kStatusPollInterval{50};
 
 Task<> run_offline(ConfigArguments arguments, std::string& output) {
   const bool is_key = arguments.action == ConfigAction::kKeygen;
@@ -147,14 +141,7 @@ class ConfigCommand {
 
   // With --wait, returns when every instance has processed the latest change, or at the timeout.
   Task<config::DocumentStatus> settled_status() {
-    const auto deadline = steady_now() + std::chrono::seconds(arguments_.wait_seconds);
-    for (;;) {
-      config::DocumentStatus found = co_await store_.status(key_);
-      const bool is_settled = std::ranges::all_of(
-          found.instances, [&](const config::InstanceStatus& instance) { return !found.is_pending(instance); });
-      if (!arguments_.wait || is_settled || steady_now() >= deadline) co_return found;
-      co_await sleep(kStatusPollInterval);
-    }
+    co_return co_await admin().settled_status(std::chrono::seconds(arguments_.wait ? arguments_.wait_seconds : 0));
   }
 
   Result<> verdict(const config::DocumentStatus& found) const {
@@ -237,17 +224,6 @@ class ConfigCommand {
     co_await verdict(*found);
   }
 
-  Task<config::Store::Outcome> reencrypt_one(config::DocumentInfo document, config::WriteOptions options) {
-    if (document.gray) {
-      const config::Document trial = co_await store_.get_version(document.key(), document.gray->version);
-      if (co_await keys_.reencrypt(trial.text) != trial.text) {
-        co_return Error::failed_precondition("its gray release uses an old key; promote or abort that first");
-      }
-    }
-    if (document.revision == 0) co_return config::Store::Outcome();
-    co_return co_await store_.reencrypt(document.key(), std::move(options));
-  }
-
   Task<> reencrypt() {
     config::WriteOptions options = write_options();
     if (options.comment.empty()) options.comment = "re-encrypted";
@@ -256,7 +232,8 @@ class ConfigCommand {
     std::vector<std::string> failures;
     for (const config::DocumentInfo& document : co_await store_.list(co_await scope())) {
       const std::string name = platform::document_name(document.key());
-      const Result<config::Store::Outcome> outcome = co_await reencrypt_one(document, options).result();
+      platform::DocumentAdmin one(store_, document.key());
+      const Result<config::Store::Outcome> outcome = co_await one.reencrypt(document, keys_, options).result();
       if (!outcome) failures.push_back(name + ": " + outcome.error().message());
       if (!outcome || !*outcome) continue;
       changes.push_back(**outcome);
@@ -275,11 +252,10 @@ class ConfigCommand {
   }
 
   Task<> import_archive() {
-    using enum config::OnConflict;
     config::Archive archive = co_await read_config_archive(arguments_.file);
-    config::ImportOptions options{.namespace_ = arguments_.namespace_, .write = write_options()};
+    config::ImportOptions options = import_options_of(arguments_);
+    options.write = write_options();
     if (options.write.comment.empty()) options.write.comment = "imported";
-    if (arguments_.on_conflict != "fail") options.on_conflict = arguments_.on_conflict == "skip" ? kSkip : kOverwrite;
     const config::ImportResult result = co_await config::import_documents(store_, std::move(archive), options);
     output_ += arguments_.json ? to_json(result) + '\n' : import_text(result);
   }
@@ -298,11 +274,11 @@ Task<> run_config_command(ConfigArguments arguments, std::string& output) {
     co_return co_await run_offline(std::move(arguments), output);
   }
   config::KeyRing keys = co_await config::KeyRing::load(arguments.key_file);
-  co_await find_config_centre(arguments, arguments.centre);
+  co_await platform::find_config_centre(arguments, arguments.centre);
   if (config::internal::is_other_centre(arguments.centre)) {
     co_return co_await run_centre_command(std::move(arguments), std::move(keys), output);
   }
-  std::shared_ptr<etcd::Client> client = co_await registry_of(arguments);
+  std::shared_ptr<etcd::Client> client = co_await platform::registry_of(arguments);
   ConfigCommand command(std::move(arguments), std::move(client), std::move(keys), output);
   co_await command.run();
 }

@@ -82,4 +82,11 @@ Task<config::Archive> read_config_archive(std::string path) {
       text, {.unknown_fields = UnknownFields::kReject, .bytes_max = kMaxConfigInputBytes});
 }
 
+config::ImportOptions import_options_of(const ConfigArguments& arguments) {
+  using enum config::OnConflict;
+  config::ImportOptions options{.namespace_ = arguments.namespace_};
+  if (arguments.on_conflict != "fail") options.on_conflict = arguments.on_conflict == "skip" ? kSkip : kOverwrite;
+  return options;
+}
+
 }  // namespace skerry::cmd

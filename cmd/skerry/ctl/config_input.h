@@ -18,6 +18,8 @@ Result<std::string> read_config_input(const std::string& path);
 Task<config::Document> read_config_document(ConfigArguments arguments, config::KeyRing keys,
                                             std::optional<config::Document> current);
 Task<config::Archive> read_config_archive(std::string path);
+/// Without the author and the comment.
+config::ImportOptions import_options_of(const ConfigArguments& arguments);
 
 Result<config::ConfigKey> parse_document_name(const std::string& name);
 /// Turns NAMESPACE[/GROUP] into the prefix of its documents' names.

@@ -21,7 +21,7 @@ constexpr int kHasProblems = 3;
 
 }  // namespace
 
-void add_dashboard_options(CLI::App& command, DashboardArguments& arguments) {
+void add_dashboard_options(CLI::App& command, platform::DashboardArguments& arguments) {
   add_data_option(command, arguments);
   command.add_option("--dashboard", arguments.dashboard,
                      "URL of the dashboard; default: SKERRY_DASHBOARD, then endpoints.json");
@@ -79,12 +79,12 @@ Task<std::string> ConsoleCommands::read_response() const {
   if (command_ == "top") target = "/api/performance/resources?" + period;
   if (command_ == "objectives") target = "/api/objectives?" + period;
   if (command_ == "get") target = platform::api_target_of(word_);
-  return call_dashboard(arguments_, "GET", std::move(target));
+  return platform::call_dashboard(arguments_, "GET", std::move(target));
 }
 
 Result<std::string> ConsoleCommands::text_of(const std::string& json) const {
   if (arguments_.json || command_ == "get") return json + "\n";
-  const Result<DashboardTarget> dashboard = dashboard_of(arguments_, arguments_.dashboard);
+  const Result<platform::DashboardTarget> dashboard = platform::dashboard_of(arguments_, arguments_.dashboard);
   if (!dashboard) return fail(dashboard.error());
   Result<std::string> text = command_ == "status"       ? overview_text(json, dashboard->url)
                              : command_ == "search"     ? search_text(json, dashboard->url)

@@ -13,12 +13,12 @@
 #include <optional>
 #include <string>
 
-#include "cmd/skerry/ctl/dashboard_client.h"
+#include "platform/control/dashboard_client.h"
 
 namespace skerry::cmd {
 
 /// Adds --data and --dashboard.
-void add_dashboard_options(CLI::App& command, DashboardArguments& arguments);
+void add_dashboard_options(CLI::App& command, platform::DashboardArguments& arguments);
 
 /// Neither copyable nor movable: the parser keeps references to this object.
 class ConsoleCommands {
@@ -37,7 +37,7 @@ class ConsoleCommands {
   Task<std::string> read_response() const;
   Result<std::string> text_of(const std::string& json) const;
 
-  DashboardArguments arguments_;
+  platform::DashboardArguments arguments_;
   /// The name of the parsed command.
   std::string command_;
   std::string word_;

@@ -10,66 +10,21 @@
 #include "cmd/skerry/ctl/conventions.h"
 #include "cmd/skerry/ctl/project_text.h"
 
+#include "platform/control/project_client.h"
 #include "skerry/async/runtime.h"
-#include "skerry/async/sleep.h"
-#include "skerry/base/clock.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::cmd {
 namespace {
 
-constexpr std::string_view kProjectServicesPath = "/api/project/services";
+using platform::kProjectServicesPath;
+using platform::parse_project_response;
+
 constexpr const char* kHostsPath = "/api/hosts";
-constexpr std::chrono::milliseconds kChangePollInterval{50};
-constexpr std::chrono::minutes kChangeTimeout{10};
-
-std::string project_service_path(const std::string& name) {
-  return fmt::format("{}/{}", kProjectServicesPath, http::percent_encode(name));
-}
-
-template <class T>
-Result<T> parse_project_response(const std::string& json) {
-  Result<T> parsed = parse_json<T>(json);
-  if (parsed) return parsed;
-  return fail(Error::failed_precondition("the response is not that of skerry dev; check --dashboard"));
-}
 
 void note_own_host(const platform::ProjectService& service) {
   if (service.host) print_to(stderr, "this concerns only the host {}\n", *service.host);
-}
-
-bool cannot_start(const platform::ProjectService& service) {
-  return service.state == platform::RunState::kCrashLoop || service.state == platform::RunState::kStuck ||
-         service.state == platform::RunState::kFailed || service.state == platform::RunState::kWaiting;
-}
-
-// Whether it cannot start, or waits for a service that will not become available without help.
-bool is_blocked(const platform::ProjectService& service, const std::vector<platform::ProjectService>& all) {
-  if (service.state != platform::RunState::kWaiting) return cannot_start(service);
-  return std::ranges::any_of(service.depends_on, [&](const std::string& name) {
-    const auto other = std::ranges::find(all, name, &platform::ProjectService::name);
-    return other != all.end() && (other->state == platform::RunState::kStopped || is_blocked(*other, all));
-  });
-}
-
-// Also waits for changes that began earlier, such as when the file was saved.
-Task<> wait_for_services(DashboardArguments target, std::string* output) {
-  for (const auto deadline = steady_now() + kChangeTimeout;; co_await sleep(kChangePollInterval)) {
-    const std::string json = co_await call_dashboard(target, "GET", std::string(kProjectServicesPath));
-    const platform::ProjectServices all = co_await parse_project_response<platform::ProjectServices>(json);
-    const auto is_under_way = [&all](const platform::ProjectService& one) {
-      return one.changing && !is_blocked(one, all.services);
-    };
-    if (std::ranges::any_of(all.services, is_under_way) && steady_now() < deadline) continue;
-    if (!target.json) *output += project_table(all.services);
-    for (const platform::ProjectService& service : all.services) {
-      if (!service.changing && !cannot_start(service)) continue;
-      co_await Error::unavailable("{0} has not reached the requested state: {1}; see skerry ctl ps {0}", service.name,
-                                  service.reason);
-    }
-    co_return;
-  }
 }
 
 }  // namespace
@@ -113,12 +68,12 @@ CLI::App* ControlCommands::add_change(CLI::App& ctl, const char* name, const cha
 }
 
 Task<> ControlCommands::show_hosts(std::string* output) const {
-  Result<std::string> json = co_await call_dashboard(arguments_, "GET", kHostsPath).result();
-  if (!json && json.error().code() == Code::kNotFound && dashboard_of(arguments_, arguments_.dashboard))
+  Result<std::string> json = co_await platform::call_dashboard(arguments_, "GET", kHostsPath).result();
+  if (!json && json.error().code() == Code::kNotFound && platform::dashboard_of(arguments_, arguments_.dashboard))
     co_await Error::failed_precondition("this system has one host; several need skerry run --host-address");
   if (json && forgotten_host_) {
     const std::string path = fmt::format("{}/{}/forget", kHostsPath, http::percent_encode(*forgotten_host_));
-    json = co_await call_dashboard(arguments_, "POST", path, "{}");
+    json = co_await platform::call_dashboard(arguments_, "POST", path, "{}");
   }
   const platform::hosts::AllHosts all =
       co_await parse_project_response<platform::hosts::AllHosts>(co_await Result<std::string>(json));
@@ -126,15 +81,16 @@ Task<> ControlCommands::show_hosts(std::string* output) const {
 }
 
 Task<> ControlCommands::show(std::string* output) const {
-  const std::string path = service_.empty() ? std::string(kProjectServicesPath) : project_service_path(service_);
-  const std::string json = co_await call_dashboard(arguments_, "GET", path);
+  const std::string path =
+      service_.empty() ? std::string(kProjectServicesPath) : platform::project_service_path(service_);
+  const std::string json = co_await platform::call_dashboard(arguments_, "GET", path);
   if (arguments_.json) {
     *output = json + "\n";
   } else if (service_.empty()) {
     const platform::ProjectServices all = co_await parse_project_response<platform::ProjectServices>(json);
     *output = project_table(all.services);
     if (all.services.empty() || !all.services.front().host) co_return;
-    const std::string hosts = co_await call_dashboard(arguments_, "GET", kHostsPath);
+    const std::string hosts = co_await platform::call_dashboard(arguments_, "GET", kHostsPath);
     *output = project_table_of_hosts((co_await parse_project_response<platform::hosts::AllHosts>(hosts)).hosts);
   } else {
     const platform::ProjectService service = co_await parse_project_response<platform::ProjectService>(json);
@@ -145,30 +101,25 @@ Task<> ControlCommands::show(std::string* output) const {
 
 Task<> ControlCommands::change(std::string* output) const {
   // Each search for the platform prints which one it chose. A stored token is only found by that search.
-  DashboardArguments target = arguments_;
-  const DashboardTarget found = co_await dashboard_of(arguments_, arguments_.dashboard);
+  platform::DashboardArguments target = arguments_;
+  const platform::DashboardTarget found = co_await platform::dashboard_of(arguments_, arguments_.dashboard);
   if (found.token.empty()) target.dashboard = found.url;
-  const std::string path = project_service_path(service_);
+  const std::string path = platform::project_service_path(service_);
   const std::string body = command_ == "scale" ? to_json(scale_) : "{}";
-  std::string json = co_await call_dashboard(target, "POST", path + "/" + command_, body);
+  std::string json = co_await platform::call_dashboard(target, "POST", path + "/" + command_, body);
   platform::ProjectService service = co_await parse_project_response<platform::ProjectService>(json);
   note_own_host(service);
-  const auto deadline = steady_now() + kChangeTimeout;
-  while (!no_wait_ && service.changing && !cannot_start(service) && steady_now() < deadline) {
-    co_await sleep(kChangePollInterval);
-    json = co_await call_dashboard(target, "GET", path);
-    service = co_await parse_project_response<platform::ProjectService>(json);
-  }
-  const bool has_failed = !no_wait_ && (service.changing || cannot_start(service) || service.ready < service.desired);
+  if (!no_wait_) service = co_await platform::await_service(target, std::move(service), &json);
+  const bool has_failed = !no_wait_ && (platform::is_unsettled(service) || service.ready < service.desired);
   const std::vector<platform::ProjectService> row(1, service);
   *output = arguments_.json ? json + "\n" : has_failed ? project_service_text(service) : project_table(row);
   if (has_failed) co_await Error::unavailable("{} has not reached the requested state: {}", service_, service.reason);
 }
 
 Task<> ControlCommands::apply(std::string* output) const {
-  const std::string json =
-      co_await call_dashboard(arguments_, is_dry_run_ ? "GET" : "POST",
-                              is_dry_run_ ? "/api/project/changes" : "/api/project/apply", is_dry_run_ ? "" : "{}");
+  const std::string json = co_await platform::call_dashboard(
+      arguments_, is_dry_run_ ? "GET" : "POST", is_dry_run_ ? "/api/project/changes" : "/api/project/apply",
+      is_dry_run_ ? "" : "{}");
   const platform::ProjectChanges found = co_await parse_project_response<platform::ProjectChanges>(json);
   for (const std::string& warning : found.warnings) print_to(stderr, "warning: {}\n", warning);
   for (const std::string& part : found.needs_restart)
@@ -179,7 +130,12 @@ Task<> ControlCommands::apply(std::string* output) const {
   if (arguments_.json) *output = json + "\n";
   if (is_dry_run_ || no_wait_) co_return;
   if (print_to(stdout, "{}", *output) && std::fflush(stdout) == 0) output->clear();
-  co_await wait_for_services(arguments_, output);
+  const platform::ProjectServices all = co_await platform::await_services(arguments_);
+  if (!arguments_.json) *output += project_table(all.services);
+  if (const auto open = std::ranges::find_if(all.services, platform::is_unsettled); open != all.services.end()) {
+    co_await Error::unavailable("{0} has not reached the requested state: {1}; see skerry ctl ps {0}", open->name,
+                                open->reason);
+  }
 }
 
 std::optional<int> ControlCommands::run() const {

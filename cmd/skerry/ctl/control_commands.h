@@ -9,8 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "cmd/skerry/ctl/dashboard_client.h"
-
+#include "platform/control/dashboard_client.h"
 #include "platform/supervisor/service_status.h"
 
 namespace CLI {
@@ -39,7 +38,7 @@ class ControlCommands {
   Task<> change(std::string* output) const;
   Task<> apply(std::string* output) const;
 
-  DashboardArguments arguments_;
+  platform::DashboardArguments arguments_;
   /// The name of the parsed command.
   std::string command_;
   std::string service_;

@@ -8,12 +8,12 @@
 
 namespace skerry::cmd {
 
-void add_data_option(CLI::App& command, CtlOptions& options) {
+void add_data_option(CLI::App& command, platform::CtlOptions& options) {
   command.add_option("--data", options.data, "Data directory of `skerry dev`, which holds endpoints.json")
       ->capture_default_str();
 }
 
-void add_common_options(CLI::App& command, CtlOptions& options) {
+void add_common_options(CLI::App& command, platform::CtlOptions& options) {
   add_data_option(command, options);
   command.add_flag("--json", options.json, "Print JSON");
 }

@@ -8,13 +8,13 @@
 #include <string>
 #include <string_view>
 
-#include "cmd/skerry/ctl/targets.h"
+#include "platform/control/targets.h"
 
 namespace skerry::cmd {
 
-void add_data_option(CLI::App& command, CtlOptions& options);
+void add_data_option(CLI::App& command, platform::CtlOptions& options);
 /// Adds --data and --json.
-void add_common_options(CLI::App& command, CtlOptions& options);
+void add_common_options(CLI::App& command, platform::CtlOptions& options);
 
 /// A check for an option. An empty name would address a list, for example because of an unset shell variable.
 inline std::string refuse_empty_name(const std::string& name) { return name.empty() ? "must not be empty" : ""; }

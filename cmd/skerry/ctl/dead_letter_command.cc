@@ -6,9 +6,9 @@
 #include <boost/json/value.hpp>
 #include <fmt/core.h>
 
-#include "cmd/skerry/ctl/broker_command.h"
 #include "cmd/skerry/ctl/dead_letter_text.h"
 
+#include "platform/control/broker_access.h"
 #include "platform/operations/dead_letter_admin.h"
 #include "platform/operations/printable_text.h"
 #include "skerry/base/json.h"
@@ -93,8 +93,8 @@ class DeadLetterCommand {
 }  // namespace
 
 Task<> run_dead_letter_command(DeadLetterArguments arguments, std::string& output) {
-  const CtlOptions& options = arguments;
-  co_await run_on_broker(options, [&](kafka::ConnectionOptions connection) -> Task<> {
+  const platform::CtlOptions& options = arguments;
+  co_await platform::run_on_broker(options, [&](kafka::ConnectionOptions connection) -> Task<> {
     const std::shared_ptr<platform::DeadLetterAdmin> letters =
         co_await platform::DeadLetterAdmin::connect(std::move(connection));
     DeadLetterCommand command(arguments, *letters, output);

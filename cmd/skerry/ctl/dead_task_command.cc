@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <set>
 
-#include "cmd/skerry/ctl/broker_command.h"
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/control/broker_access.h"
 #include "platform/operations/message_view.h"
 #include "platform/operations/printable_text.h"
 #include "platform/operations/replies.h"
@@ -124,8 +124,8 @@ Task<> run_dead_task_command(DeadLetterArguments arguments, std::string& output)
   if (!arguments.amqp.empty()) {
     co_return co_await command.run(platform::rabbitmq_work_queues(arguments.amqp, refuse_to_list_queues, "skerry-ctl"));
   }
-  const CtlOptions& options = arguments;
-  co_await run_on_broker(options, [&command](const kafka::ConnectionOptions& connection) {
+  const platform::CtlOptions& options = arguments;
+  co_await platform::run_on_broker(options, [&command](const kafka::ConnectionOptions& connection) {
     return command.run(platform::kafka_work_queues(nullptr, connection));
   });
 }

@@ -7,9 +7,10 @@
 #include <cstdio>
 #include <utility>
 
-#include "cmd/skerry/ctl/change_note.h"
 #include "cmd/skerry/ctl/discovery_text.h"
 
+#include "platform/control/change_note.h"
+#include "platform/operations/instance_admin.h"
 #include "platform/operations/printable_text.h"
 #include "skerry/async/race.h"
 #include "skerry/async/timeout.h"
@@ -33,15 +34,20 @@ BOOST_DESCRIBE_STRUCT(ChangedInstance, (), (service, id, result))
 // Enough to try every server of a cluster.
 constexpr std::chrono::seconds kDiscoveryTimeout{30};
 
+void print_registry_warning(const std::string& warning) { print_to(stderr, "warning: {}\n", warning); }
+
 class DiscoveryCommand {
  public:
   DiscoveryCommand(discovery::Registry& registry, DiscoveryArguments arguments)
-      : registry_(registry), arguments_(std::move(arguments)), name_(arguments_.name) {}
+      : registry_(registry),
+        arguments_(std::move(arguments)),
+        name_(arguments_.name),
+        admin_(registry, name_, print_registry_warning) {}
 
   Task<std::string> run() {
     switch (arguments_.action) {
       case DiscoveryAction::kListServices:
-        co_return services_text(co_await list(), arguments_.json);
+        co_return services_text(co_await admin_.list(), arguments_.json);
       case DiscoveryAction::kShowService:
         co_return co_await show_service();
       case DiscoveryAction::kBalance:
@@ -49,7 +55,7 @@ class DiscoveryCommand {
       case DiscoveryAction::kListInstances:
         co_return co_await list_instances();
       case DiscoveryAction::kShowInstance:
-        co_return instance_text(co_await find(), arguments_.json);
+        co_return instance_text(co_await admin_.find(), arguments_.json);
       default:
         break;
     }
@@ -78,23 +84,9 @@ class DiscoveryCommand {
                                                     arguments_.reason.empty() ? "" : ": ", arguments_.reason));
   }
 
-  Task<discovery::RegistryListing> list() {
-    discovery::RegistryListing listing = co_await registry_.list(name_.service, name_.namespace_);
-    for (const std::string& warning : listing.warnings) print_to(stderr, "warning: {}\n", warning);
-    co_return listing;
-  }
-
-  Task<discovery::Instance> find() {
-    co_await discovery::check_names(name_);
-    const discovery::RegistryListing listing = co_await list();
-    const auto at = std::ranges::find(listing.instances, name_.id, &discovery::Instance::id);
-    if (at != listing.instances.end()) co_return *at;
-    co_return Error::not_found("{0} has no instance {1}; see `skerry ctl instances list {0}`", name_.service, name_.id);
-  }
-
   Task<std::string> show_service() {
     co_await discovery::check_name("service", name_.service);
-    const discovery::RegistryListing listing = co_await list();
+    const discovery::RegistryListing listing = co_await admin_.list();
     if (listing.instances.empty() && listing.policies.empty()) {
       co_return Error::not_found("there is no service {}; see `skerry ctl services`", name_.service);
     }
@@ -103,7 +95,7 @@ class DiscoveryCommand {
 
   Task<std::string> list_instances() {
     const discovery::InstanceTraits wanted = co_await discovery::parse_traits(arguments_.traits);
-    discovery::RegistryListing listing = co_await list();
+    discovery::RegistryListing listing = co_await admin_.list();
     std::erase_if(listing.instances, [&](const discovery::Instance& instance) {
       return (!wanted.version.empty() && instance.version != wanted.version) ||
              (!wanted.zone.empty() && instance.zone != wanted.zone) ||
@@ -115,7 +107,7 @@ class DiscoveryCommand {
 
   Task<std::string> balance() {
     co_await discovery::check_name("service", name_.service);
-    discovery::RegistryListing listing = co_await list();
+    discovery::RegistryListing listing = co_await admin_.list();
     const discovery::BalancingPolicy before =
         arguments_.reset ? discovery::BalancingPolicy() : listing.policies[name_.service];
     boost::json::value document = co_await parse_json_value(to_json(before));
@@ -154,11 +146,7 @@ class DiscoveryCommand {
                                        .zone = traits.zone,
                                        .tags = traits.tags,
                                        .check = traits.check};
-    co_await instance.validate();
-    if (const Result<discovery::Instance> known = co_await find().result(); known && !known->status.persistent) {
-      co_await Error::already_exists("a running process has registered {}; choose another id", name_.id);
-    }
-    co_await registry_.add(instance);
+    co_await admin_.add(instance);
   }
 
   // Restoring a default needs no instance, so that the settings of a former instance can be removed.
@@ -176,43 +164,36 @@ class DiscoveryCommand {
       co_await registry_.set_weight(name_, std::nullopt);
       co_return "default weight";
     }
-    const discovery::Instance instance = co_await find();
-    if (action == DiscoveryAction::kWeight) {
-      const std::uint32_t weight = co_await discovery::parse_weight(arguments_.traits.weight);
-      co_await registry_.set_weight(name_, weight);
-      co_return fmt::format("weight {}", weight);
+    if (action == DiscoveryAction::kHeartbeat) {
+      co_await admin_.heartbeat(arguments_.reason);
+      co_return arguments_.reason.empty() ? "reported healthy" : "reported unhealthy";
     }
+    if (action == DiscoveryAction::kDeregister) {
+      co_await admin_.remove();
+      co_return "deregistered";
+    }
+    (void)co_await admin_.find();
     if (action == DiscoveryAction::kDrain) {
       co_await registry_.drain(name_, arguments_.reason);
       co_return "drained";
     }
-    if (action == DiscoveryAction::kHeartbeat) {
-      // A check that another tool has registered in Consul is not part of the instance.
-      if (instance.check ? instance.check->kind != discovery::CheckKind::kTtl : registry_.health_store() != nullptr) {
-        co_return Error::failed_precondition("{} has no TTL check; register it with --check ttl", name_.id);
-      }
-      co_await registry_.heartbeat(name_, arguments_.reason);
-      co_return arguments_.reason.empty() ? "reported healthy" : "reported unhealthy";
-    }
-    if (!instance.status.persistent) {
-      co_return Error::failed_precondition("{} is ephemeral and would register again; stop its process, or drain it",
-                                           name_.id);
-    }
-    co_await registry_.remove(name_);
-    co_return "deregistered";
+    const std::uint32_t weight = co_await discovery::parse_weight(arguments_.traits.weight);
+    co_await registry_.set_weight(name_, weight);
+    co_return fmt::format("weight {}", weight);
   }
 
   discovery::Registry& registry_;
   const DiscoveryArguments arguments_;
   const discovery::InstanceName name_;
+  platform::InstanceAdmin admin_;
   std::optional<platform::dashboard::RegistryChange> made_;
 };
 
 // Null if there is none. With --registry alone, a platform in this directory may have nothing to do with the change.
-std::shared_ptr<etcd::Client> etcd_beside(const discovery::Registry& registry, const CtlOptions& options) {
+std::shared_ptr<etcd::Client> etcd_beside(const discovery::Registry& registry, const platform::CtlOptions& options) {
   if (std::shared_ptr<etcd::Client> own = registry.health_store()) return own;
   if (!options.registry.empty() && options.etcd.empty()) return nullptr;
-  return registry_of(options).value_or(nullptr);
+  return platform::registry_of(options).value_or(nullptr);
 }
 
 Task<> run_checker(std::shared_ptr<discovery::Registry> registry, DiscoveryArguments arguments) {
@@ -244,11 +225,11 @@ Task<> run_checker(std::shared_ptr<discovery::Registry> registry, DiscoveryArgum
 }  // namespace
 
 Task<> run_discovery_command(DiscoveryArguments arguments, std::string& output) {
-  const std::shared_ptr<discovery::Registry> registry = co_await instance_registry_of(arguments);
+  const std::shared_ptr<discovery::Registry> registry = co_await platform::instance_registry_of(arguments);
   if (arguments.action == DiscoveryAction::kCheck) co_return co_await run_checker(registry, std::move(arguments));
   DiscoveryCommand command(*registry, arguments);
   output += co_await with_timeout(kDiscoveryTimeout, command.run());
-  if (command.made()) co_await note_change(etcd_beside(*registry, arguments), *command.made());
+  if (command.made()) co_await platform::note_change(etcd_beside(*registry, arguments), *command.made());
 }
 
 }  // namespace skerry::cmd

@@ -7,8 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "skerry/discovery/instance_traits.h"
 
 namespace skerry::cmd {
@@ -40,7 +39,7 @@ struct PolicyChange {
 BOOST_DESCRIBE_STRUCT(PolicyChange, (),
                       (algorithm, hash_key, hash_header, same_zone_first, slow_start_ms, panic_threshold))
 
-struct DiscoveryArguments : CtlOptions {
+struct DiscoveryArguments : platform::CtlOptions {
   DiscoveryAction action = DiscoveryAction::kListServices;
   discovery::InstanceName name{.namespace_ = std::string(discovery::kDefaultNamespace)};
   std::string address;

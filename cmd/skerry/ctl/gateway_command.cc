@@ -26,8 +26,8 @@ std::string mechanisms_text(const std::vector<MechanismState>& mechanisms) {
 }  // namespace
 
 Task<> run_gateway_command(GatewayArguments arguments, std::string& output) {
-  platform::GatewayAdmin admin(co_await gateway_admin_of(arguments, arguments.admin),
-                               shared_token(arguments, arguments.admin));
+  platform::GatewayAdmin admin(co_await platform::gateway_admin_of(arguments, arguments.admin),
+                               platform::shared_token(arguments, arguments.admin));
   if (arguments.is_purge) {
     const platform::gateway::PurgeResult result = co_await admin.purge(arguments.purge);
     output += arguments.json ? to_json(result) + "\n"

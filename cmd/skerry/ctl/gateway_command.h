@@ -5,14 +5,13 @@
 
 #include <string>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "platform/gateway/purge_request.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
 
-struct GatewayArguments : CtlOptions {
+struct GatewayArguments : platform::CtlOptions {
   /// The URL of the admin listener. If empty, read from endpoints.json.
   std::string admin;
   /// Select the mechanisms to show and to switch. Empty: all.

@@ -4,8 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/json/value.hpp>
 
-#include "cmd/skerry/ctl/broker_command.h"
-
+#include "platform/control/broker_access.h"
 #include "platform/operations/group_admin.h"
 #include "skerry/base/json.h"
 
@@ -26,9 +25,9 @@ CLI::App* add_group_command(CLI::App& ctl, GroupArguments& arguments,
 }
 
 Task<> run_group_command(GroupArguments arguments, std::string& output) {
-  const CtlOptions& options = arguments;
+  const platform::CtlOptions& options = arguments;
   bool confirmed = false;
-  co_await run_with_clients(options, [&](kafka::Producer& producer, kafka::Admin& admin) -> Task<> {
+  co_await platform::run_with_clients(options, [&](kafka::Producer& producer, kafka::Admin& admin) -> Task<> {
     const std::int64_t request = co_await platform::request_pause(producer, admin, arguments.group, arguments.pause);
     if (!arguments.no_wait) confirmed = co_await platform::await_pause(admin, arguments.group, request);
   });

@@ -8,13 +8,12 @@
 #include <functional>
 #include <string>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
 
-struct GroupArguments : CtlOptions {
+struct GroupArguments : platform::CtlOptions {
   std::string group;
   bool pause = false;
   bool no_wait = false;

@@ -55,10 +55,10 @@ std::string changed_job_text(const platform::ListedJob& job, const std::string& 
 }  // namespace
 
 Task<> run_jobs_command(JobsArguments arguments, std::string& output) {
-  const std::shared_ptr<discovery::Registry> registry = co_await instance_registry_of(arguments);
+  const std::shared_ptr<discovery::Registry> registry = co_await platform::instance_registry_of(arguments);
   http::Client client;
   platform::JobAdmin admin(client, co_await platform::read_instances(registry));
-  admin.set_token(service_token_of(arguments));
+  admin.set_token(platform::service_token_of(arguments));
   co_await admin.find_services(arguments.service);
   for (const std::string& warning : admin.warnings()) print_to(stderr, "skerry ctl jobs: {}\n", warning);
   if (arguments.action == "list") {

@@ -6,14 +6,13 @@
 #include <cstddef>
 #include <string>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "platform/operations/listing.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
 
-struct JobsArguments : CtlOptions {
+struct JobsArguments : platform::CtlOptions {
   /// The name of the subcommand.
   std::string action = "list";
   /// Empty: all services that have jobs.

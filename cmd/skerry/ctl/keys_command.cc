@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/ctl/keys_command.h"
 
-#include "cmd/skerry/ctl/change_note.h"
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/control/change_note.h"
 #include "platform/operations/printable_text.h"
 #include "skerry/auth/api_keys.h"
 #include "skerry/auth/internal/text.h"
@@ -34,7 +34,8 @@ Task<> issue_key(std::shared_ptr<etcd::Client> registry, KeysArguments arguments
     print_to(stderr, "issued key {}; store it now, because it cannot be shown again\n", record.id);
     output += key + '\n';
   }
-  co_await note_change(registry, {"config", fmt::format("issued the API key {} for {}", record.id, record.subject)});
+  co_await platform::note_change(registry,
+                                 {"config", fmt::format("issued the API key {} for {}", record.id, record.subject)});
 }
 
 Task<> list_keys(std::shared_ptr<etcd::Client> registry, KeysArguments arguments, std::string& output) {
@@ -59,7 +60,7 @@ Task<> revoke_keys(std::shared_ptr<etcd::Client> registry, KeysArguments argumen
     if (result.deleted == 0) continue;
     revoked.push_back(id);
     if (!arguments.json) output += "revoked " + id + '\n';
-    co_await note_change(registry, {"config", "revoked the API key " + id});
+    co_await platform::note_change(registry, {"config", "revoked the API key " + id});
   }
   if (arguments.json) output += to_json(revoked) + '\n';
   // The argument is not quoted, because it may be a key instead of an ID.
@@ -72,7 +73,7 @@ Task<> revoke_keys(std::shared_ptr<etcd::Client> registry, KeysArguments argumen
 }  // namespace
 
 Task<> run_keys_command(KeysArguments arguments, std::string& output) {
-  const std::shared_ptr<etcd::Client> registry = co_await registry_of(arguments);
+  const std::shared_ptr<etcd::Client> registry = co_await platform::registry_of(arguments);
   const auto run = arguments.action == KeysAction::kIssue  ? issue_key
                    : arguments.action == KeysAction::kList ? list_keys
                                                            : revoke_keys;

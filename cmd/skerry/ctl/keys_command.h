@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
-#include "cmd/skerry/ctl/targets.h"
+#include "platform/control/targets.h"
 
 namespace skerry::cmd {
 
 enum class KeysAction : std::uint8_t { kIssue, kList, kRevoke };
 
-struct KeysArguments : CtlOptions {
+struct KeysArguments : platform::CtlOptions {
   KeysAction action = KeysAction::kList;
   std::string subject;
   std::vector<std::string> scopes;

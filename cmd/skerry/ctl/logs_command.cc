@@ -105,13 +105,13 @@ Task<LogsResponse> get_logs(http::Client* client, std::string url) {
 }  // namespace
 
 Task<> run_logs_command(LogsArguments arguments) {
-  const std::string collector = co_await collector_of(arguments, arguments.collector);
-  const auto local = platform::read_endpoints(data_directory_of(arguments).value_or(arguments.data));
+  const std::string collector = co_await platform::collector_of(arguments, arguments.collector);
+  const auto local = platform::read_endpoints(platform::data_directory_of(arguments).value_or(arguments.data));
   if (local && local->exports_elsewhere && local->trace_query == collector)
     print_to(stderr, "warning: new lines go to platform.otlp; pass that collector's query port as --collector\n");
   const std::string filters = "?" + log_filters(arguments).to_string();
   http::Client client(
-      {.headers = collector_headers(arguments, arguments.collector), .total_timeout = kLogSearchTimeout});
+      {.headers = platform::collector_headers(arguments, arguments.collector), .total_timeout = kLogSearchTimeout});
   std::vector<boost::json::value> lines;
   std::string follow_cursor;
   std::string cursor;

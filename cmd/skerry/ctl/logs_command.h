@@ -7,8 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
@@ -16,7 +15,7 @@ namespace skerry::cmd {
 inline constexpr std::size_t kMaxLogLinesShown = 100'000;
 
 /// The filters are those of GET /api/logs; an empty one selects all.
-struct LogsArguments : CtlOptions {
+struct LogsArguments : platform::CtlOptions {
   /// The URL of the query port. If empty, read from endpoints.json.
   std::string collector;
   std::vector<std::string> services;

@@ -123,7 +123,8 @@ std::optional<int> ProfileCommand::run() const {
   if (!command_->parsed()) return std::nullopt;
   std::signal(SIGPIPE, SIG_IGN);
   Runtime runtime({.workers = 1});
-  const Result<std::string> body = runtime.run([this] { return call_dashboard(arguments_, "GET", target()); });
+  const Result<std::string> body =
+      runtime.run([this] { return platform::call_dashboard(arguments_, "GET", target()); });
   const Result<std::string> text = body ? output_for(*body) : body;
   return text ? finish_ctl("profile", {}, *text) : finish_ctl("profile", fail(text.error()), "");
 }

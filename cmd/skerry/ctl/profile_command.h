@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "cmd/skerry/ctl/dashboard_client.h"
+#include "platform/control/dashboard_client.h"
 
 namespace skerry::cmd {
 
@@ -29,7 +29,7 @@ class ProfileCommand {
   Result<std::string> output_for(const std::string& body) const;
 
   CLI::App* command_;
-  DashboardArguments arguments_;
+  platform::DashboardArguments arguments_;
   /// By the names of the API's parameters.
   std::map<std::string, std::string> parameters_;
   bool objects_ = false;

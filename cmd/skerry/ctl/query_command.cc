@@ -164,16 +164,16 @@ http::Query instant_form(std::string expression, const std::string& time) {
 }
 
 Task<PromqlResponse> evaluate_promql(QueryArguments arguments, std::string& body) {
-  const std::string url = co_await collector_of(arguments, arguments.collector) + "/api/v1/query";
+  const std::string url = co_await platform::collector_of(arguments, arguments.collector) + "/api/v1/query";
   if (arguments.since.empty()) {
-    co_return co_await post_promql(collector_headers(arguments, arguments.collector), url,
+    co_return co_await post_promql(platform::collector_headers(arguments, arguments.collector), url,
                                    instant_form(arguments.expression, arguments.time), body);
   }
   const Result<std::chrono::milliseconds> since = platform::parse_duration_setting(arguments.since);
   if (!since) co_await Error(since.error()).annotate("--since");
   const double length = std::chrono::duration<double>(*since).count();
   // The server reads the time, so that "now" is its own.
-  const PromqlResponse clock = co_await post_promql(collector_headers(arguments, arguments.collector), url,
+  const PromqlResponse clock = co_await post_promql(platform::collector_headers(arguments, arguments.collector), url,
                                                     instant_form("time()", arguments.time), body);
   body.clear();
   const double end = point_seconds(co_await from_json<PromqlPoint>(clock.data.result));
@@ -182,8 +182,8 @@ Task<PromqlResponse> evaluate_promql(QueryArguments arguments, std::string& body
   form.add("start", fmt::format("{:.3f}", end - length));
   form.add("end", fmt::format("{:.3f}", end));
   form.add("step", arguments.step.empty() ? fmt::format("{:.3f}", step) : arguments.step);
-  co_return co_await post_promql(collector_headers(arguments, arguments.collector), url + "_range", std::move(form),
-                                 body);
+  co_return co_await post_promql(platform::collector_headers(arguments, arguments.collector), url + "_range",
+                                 std::move(form), body);
 }
 
 }  // namespace
@@ -200,14 +200,14 @@ Task<> run_query_command(QueryArguments arguments, std::string& output) {
 }
 
 Task<> run_delete_series_command(DeleteSeriesArguments arguments, std::string& output) {
-  const std::string collector = co_await collector_of(arguments, arguments.collector);
+  const std::string collector = co_await platform::collector_of(arguments, arguments.collector);
   http::Query form;
   for (const std::string& selector : arguments.selectors) form.add("match[]", selector);
   if (!arguments.from.empty()) form.add("start", arguments.from);
   if (!arguments.to.empty()) form.add("end", arguments.to);
   const std::string url = collector + (arguments.dry_run ? "/api/v1/series" : "/api/v1/admin/tsdb/delete_series");
   http::Client client(
-      {.headers = collector_headers(arguments, arguments.collector), .total_timeout = kDeletionTimeout});
+      {.headers = platform::collector_headers(arguments, arguments.collector), .total_timeout = kDeletionTimeout});
   Result<http::Response> sent =
       co_await client.post(url, form.to_string(), "application/x-www-form-urlencoded").result();
   if (!sent) co_await Error(sent.error()).annotate("the collector's query port");

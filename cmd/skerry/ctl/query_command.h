@@ -7,13 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
 
-struct QueryArguments : CtlOptions {
+struct QueryArguments : platform::CtlOptions {
   /// The URL of the query port. If empty, read from endpoints.json.
   std::string collector;
   std::string expression;
@@ -25,7 +24,7 @@ struct QueryArguments : CtlOptions {
   std::string step;
 };
 
-struct DeleteSeriesArguments : CtlOptions {
+struct DeleteSeriesArguments : platform::CtlOptions {
   std::string collector;
   std::vector<std::string> selectors;
   /// Empty: unbounded.

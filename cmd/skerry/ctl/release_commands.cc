@@ -7,20 +7,18 @@
 #include <csignal>
 #include <cstdio>
 
-#include "cmd/skerry/ctl/change_note.h"
 #include "cmd/skerry/ctl/console_commands.h"
 #include "cmd/skerry/ctl/conventions.h"
-#include "cmd/skerry/ctl/receive_command.h"
 #include "cmd/skerry/ctl/text_table.h"
 
-#include "platform/dev/upgrade_status.h"
+#include "platform/control/change_note.h"
+#include "platform/control/host_receiver.h"
+#include "platform/control/project_client.h"
 #include "platform/hosting/stop_signals.h"
 #include "platform/release/release_status.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
-#include "skerry/async/sleep.h"
-#include "skerry/base/clock.h"
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/standard_streams.h"
 
@@ -31,10 +29,6 @@ using platform::release::ServiceReleases;
 
 // As in the systemd unit of the manual.
 constexpr const char* kServerDataDirectory = "/var/lib/skerry";
-constexpr const char* kUpgradePath = "/api/project/upgrade";
-constexpr std::chrono::milliseconds kProgressPollInterval{100};
-// The dashboard restarts during an upgrade.
-constexpr std::chrono::seconds kMaxUpgradeSilence{30};
 constexpr std::size_t kShownChecksumDigits = 12;
 
 template <class Duration>
@@ -184,24 +178,24 @@ void ReleaseCommands::show_progress(const std::string& line) const {
   if (!arguments_.json && print_to(stdout, "{}\n", line)) (void)std::fflush(stdout);
 }
 
-Task<NewVersion> ReleaseCommands::new_version(platform::release::ReleaseRequest* request) const {
+Task<platform::NewVersion> ReleaseCommands::new_version(platform::release::ReleaseRequest* request) const {
   if (program_.empty() && settings_.empty())
     co_await Error::invalid_argument(
         "name a program or a folder, or change a setting with --env, --env-file or --unset");
   std::error_code ignored;
   if (!program_.empty()) request->source = std::filesystem::absolute(program_, ignored).lexically_normal();
-  NewVersion version{.program = program_, .smoke_test = smoke_test_};
+  platform::NewVersion version{.program = program_, .smoke_test = smoke_test_};
   version.settings = co_await blocking([this] { return platform::release::read_settings(settings_); });
   co_return std::move(version);
 }
 
 Task<> ReleaseCommands::change(std::string* output) const {
-  using enum ReleaseClient::Following;
-  const ReleaseClient client{arguments_, service_, [this](const std::string& line) { show_progress(line); }};
+  using enum platform::ReleaseClient::Following;
+  const platform::ReleaseClient client{arguments_, service_, [this](const std::string& line) { show_progress(line); }};
   std::string json;
   if (command_ == "release") {
     platform::release::ReleaseRequest request = request_;
-    NewVersion version = co_await new_version(&request);
+    platform::NewVersion version = co_await new_version(&request);
     json = co_await client.release(std::move(request), std::move(version));
   } else {
     json = co_await client.decide(command_, rollback_);
@@ -219,13 +213,13 @@ Task<> ReleaseCommands::change_fleet(platform::release::Fleet* fleet) const {
   if (command_ == "releases") co_return co_await fleet->look();
   if (command_ == "promote") co_return co_await fleet->promote();
   platform::release::ReleaseRequest request = request_;
-  NewVersion version = co_await new_version(&request);
+  platform::NewVersion version = co_await new_version(&request);
   co_await fleet->release(std::move(request), version.program, version.smoke_test.value_or(""), version.settings);
 }
 
 Task<> ReleaseCommands::change_over_ssh(SignalSet* signals, std::string* output) const {
   const std::string data = parsed_->count("--data") > 0 ? std::string(arguments_.data) : kServerDataDirectory;
-  platform::release::Fleet fleet(ssh_, {.service = service_, .data = data, .actor = ctl_actor()},
+  platform::release::Fleet fleet(ssh_, {.service = service_, .data = data, .actor = platform::ctl_actor()},
                                  [this](const std::string& line) { show_progress(line); });
   const char* advice = "what has begun on a host goes on; run the same command again to finish";
   Result<> outcome = co_await race(change_fleet(&fleet), platform::fail_on_signal(signals, advice)).result();
@@ -240,9 +234,9 @@ Task<> ReleaseCommands::change_over_ssh(SignalSet* signals, std::string* output)
 }
 
 Task<> ReleaseCommands::list(std::string* output) const {
-  const ReleaseClient client{arguments_, service_, nullptr};
+  const platform::ReleaseClient client{arguments_, service_, nullptr};
   const std::string json =
-      co_await (service_.empty() ? call_dashboard(arguments_, "GET", "/api/project/releases") : client.get());
+      co_await (service_.empty() ? platform::call_dashboard(arguments_, "GET", "/api/project/releases") : client.get());
   platform::release::AllReleases all;
   if (service_.empty()) {
     all = co_await parse_json<platform::release::AllReleases>(json);
@@ -262,26 +256,10 @@ Task<> ReleaseCommands::list(std::string* output) const {
 }
 
 Task<> ReleaseCommands::upgrade(std::string* output) const {
-  using platform::UpgradePhase;
-  Result<std::string> json = co_await call_dashboard(arguments_, "POST", kUpgradePath, "{}").result();
-  if (!json && json.error().code() == Code::kNotFound && dashboard_of(arguments_, arguments_.dashboard))
-    co_await Error::failed_precondition("the running skerry is too old to hand over; stop it and start the new one");
-  platform::UpgradeStatus status = co_await parse_json<platform::UpgradeStatus>(co_await std::move(json));
-  const std::string before = status.version;
-  auto heard_at = steady_now();
-  for (UpgradePhase shown = UpgradePhase::kNone; status.phase != UpgradePhase::kDone;) {
-    if (status.phase == UpgradePhase::kFailed)
-      co_await Error::failed_precondition("skerry {} goes on running: {}", status.version, status.failure);
-    if (status.phase == UpgradePhase::kNone) co_await Error::aborted("skerry has been restarted; see its log");
-    if (std::exchange(shown, status.phase) != status.phase) show_progress(upgrade_progress(status));
-    co_await sleep(kProgressPollInterval);
-    json = co_await call_dashboard(arguments_, "GET", kUpgradePath).result();
-    if (!json && steady_now() - heard_at < kMaxUpgradeSilence) continue;
-    if (!json) co_await Error(json.error()).annotate("skerry has not come back; see its log");
-    heard_at = steady_now();
-    status = co_await parse_json<platform::UpgradeStatus>(*json);
-  }
-  *output = arguments_.json ? to_json(status) + "\n" : fmt::format("upgraded from {} to {}\n", before, status.version);
+  const platform::Upgrade done = co_await platform::upgrade_platform(
+      arguments_, [this](const platform::UpgradeStatus& status) { show_progress(upgrade_progress(status)); });
+  *output = arguments_.json ? to_json(done.status) + "\n"
+                            : fmt::format("upgraded from {} to {}\n", done.former_version, done.status.version);
 }
 
 std::optional<int> ReleaseCommands::run() const {
@@ -296,7 +274,7 @@ std::optional<int> ReleaseCommands::run() const {
     return finish_ctl(command_, outcome, output);
   }
   const Result<> outcome = Runtime({.workers = 1}).run([&] {
-    if (command_ == "receive") return receive_host_command(arguments_, parsed_->count("--data") > 0);
+    if (command_ == "receive") return platform::receive_host_command(arguments_, parsed_->count("--data") > 0);
     if (command_ == "releases") return list(&output);
     return command_ == "upgrade" ? upgrade(&output) : change(&output);
   });

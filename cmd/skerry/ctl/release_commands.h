@@ -9,8 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "cmd/skerry/ctl/release_client.h"
-
+#include "platform/control/release_client.h"
 #include "platform/release/fleet.h"
 #include "platform/release/release_request.h"
 #include "platform/release/release_settings.h"
@@ -43,7 +42,7 @@ class ReleaseCommands {
   void add_outcome_options(CLI::App& command);
   CLI::Option* add_ssh_options(CLI::App& command);
   /// `request` gets the source.
-  Task<NewVersion> new_version(platform::release::ReleaseRequest* request) const;
+  Task<platform::NewVersion> new_version(platform::release::ReleaseRequest* request) const;
   Task<> change_fleet(platform::release::Fleet* fleet) const;
   // These append to `output`, even if they fail.
   Task<> change(std::string* output) const;
@@ -52,7 +51,7 @@ class ReleaseCommands {
   Task<> upgrade(std::string* output) const;
   void show_progress(const std::string& line) const;
 
-  DashboardArguments arguments_;
+  platform::DashboardArguments arguments_;
   /// The name of the parsed command.
   std::string command_;
   std::string service_;

@@ -5,9 +5,9 @@
 
 #include <utility>
 
-#include "cmd/skerry/ctl/broker_command.h"
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/control/broker_access.h"
 #include "platform/operations/printable_text.h"
 #include "platform/settings/setting_types.h"
 #include "skerry/async/sleep.h"
@@ -174,8 +174,8 @@ CLI::App* add_replay_command(CLI::App& ctl, ReplayArguments& arguments,
 
 Task<> run_replay_command(ReplayArguments arguments, std::string& output) {
   const events::Time since = co_await replay_start_time(arguments);
-  const CtlOptions& options = arguments;
-  co_await run_with_clients(options, [&](kafka::Producer& producer, kafka::Admin& admin) -> Task<> {
+  const platform::CtlOptions& options = arguments;
+  co_await platform::run_with_clients(options, [&](kafka::Producer& producer, kafka::Admin& admin) -> Task<> {
     events::Replays replays(producer, admin);
     ReplayCommand command(arguments, replays, output);
     co_await command.run(since);

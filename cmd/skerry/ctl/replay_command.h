@@ -9,15 +9,14 @@
 #include <functional>
 #include <string>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
 
 enum class ReplayAction : std::uint8_t { kStart, kStatus, kCancel };
 
-struct ReplayArguments : CtlOptions {
+struct ReplayArguments : platform::CtlOptions {
   ReplayAction action = ReplayAction::kStatus;
   std::string topic;
   std::string group;

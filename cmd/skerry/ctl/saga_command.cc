@@ -67,10 +67,10 @@ Task<> run_saga_command(platform::SagaAdmin& admin, SagaArguments arguments, std
 }
 
 Task<> run_saga_command(SagaArguments arguments, std::string& output) {
-  const std::shared_ptr<discovery::Registry> registry = co_await instance_registry_of(arguments);
+  const std::shared_ptr<discovery::Registry> registry = co_await platform::instance_registry_of(arguments);
   http::Client client;
   platform::SagaAdmin admin(client, co_await platform::read_instances(registry));
-  admin.set_token(service_token_of(arguments));
+  admin.set_token(platform::service_token_of(arguments));
   co_await admin.find_services(arguments.service);
   for (const std::string& warning : admin.warnings()) print_to(stderr, "skerry ctl saga: {}\n", warning);
   co_await run_saga_command(admin, std::move(arguments), output);

@@ -6,9 +6,9 @@
 
 #include <utility>
 
-#include "cmd/skerry/ctl/broker_command.h"
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/control/broker_access.h"
 #include "skerry/base/json.h"
 #include "skerry/events/schemas.h"
 
@@ -49,8 +49,8 @@ CLI::App* add_schemas_command(CLI::App& ctl, SchemasArguments& arguments,
 }
 
 Task<> run_schemas_command(SchemasArguments arguments, std::string& output) {
-  const CtlOptions& options = arguments;
-  co_await run_with_clients(options, [&](kafka::Producer& producer, kafka::Admin& admin) -> Task<> {
+  const platform::CtlOptions& options = arguments;
+  co_await platform::run_with_clients(options, [&](kafka::Producer& producer, kafka::Admin& admin) -> Task<> {
     events::Schemas schemas(producer, admin);
     if (arguments.action == SchemasAction::kList) {
       std::vector<events::SchemaEntry> entries = co_await schemas.list();

@@ -9,15 +9,14 @@
 #include <functional>
 #include <string>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
 
 enum class SchemasAction : std::uint8_t { kList, kPin, kForget };
 
-struct SchemasArguments : CtlOptions {
+struct SchemasArguments : platform::CtlOptions {
   SchemasAction action = SchemasAction::kList;
   std::string topic;
   std::string subscriber;

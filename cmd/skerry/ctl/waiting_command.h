@@ -9,13 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "cmd/skerry/ctl/targets.h"
-
+#include "platform/control/targets.h"
 #include "skerry/events/internal/waiting_events.h"
 
 namespace skerry::cmd {
 
-struct WaitingArguments : CtlOptions {
+struct WaitingArguments : platform::CtlOptions {
   events::internal::WaitingPlace place = events::internal::WaitingPlace::kOutbox;
   /// "list", "show", "discard" or "send". Empty if another command was given.
   std::string action;

@@ -8,9 +8,9 @@
 #include <cstdlib>
 #include <utility>
 
-#include "cmd/skerry/ctl/dashboard_client.h"
 #include "cmd/skerry/server_options.h"
 
+#include "platform/control/dashboard_client.h"
 #include "platform/database/client_command.h"
 #include "platform/database/reset.h"
 #include "skerry/async/runtime.h"
@@ -44,20 +44,20 @@ Result<> DbCommand::reset(const platform::database::DevDatabase& database) const
   // NOLINTEND(concurrency-mt-unsafe)
   std::signal(SIGCHLD, SIG_DFL);
   std::signal(SIGPIPE, SIG_IGN);
-  DashboardArguments dashboard;
+  platform::DashboardArguments dashboard;
   dashboard.data = database.data;
-  const platform::database::ResetOptions options{.may_be_shared = may_be_shared_,
-                                                 .keeps_copy = keeps_copy_,
-                                                 .call_dashboard =
-                                                     [&dashboard](const std::string& method, std::string path) {
-                                                       return call_dashboard(dashboard, method, std::move(path),
-                                                                             method == "POST" ? "{}" : "");
-                                                     },
-                                                 .say =
-                                                     [](const std::string& line) {
-                                                       print_to(stdout, "{}\n", line);
-                                                       std::fflush(stdout);
-                                                     }};
+  const platform::database::ResetOptions options{
+      .may_be_shared = may_be_shared_,
+      .keeps_copy = keeps_copy_,
+      .call_dashboard =
+          [&dashboard](const std::string& method, std::string path) {
+            return platform::call_dashboard(dashboard, method, std::move(path), method == "POST" ? "{}" : "");
+          },
+      .say =
+          [](const std::string& line) {
+            print_to(stdout, "{}\n", line);
+            std::fflush(stdout);
+          }};
   Runtime runtime({.workers = 1});
   return runtime.run([&] { return platform::database::reset(database, options); });
 }

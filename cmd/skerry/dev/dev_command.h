@@ -19,7 +19,4 @@ void add_host_options(CLI::App& command, platform::DevOptions& options);
 /// The options of `skerry run` before its command line is read.
 platform::DevOptions production_defaults();
 
-/// Runs until stopped. Returns the exit code: 0 after a graceful shutdown.
-int run_dev(platform::DevOptions options);
-
 }  // namespace skerry::cmd

@@ -15,7 +15,7 @@
 namespace skerry::cmd {
 namespace {
 
-void add_gateway_flags(CLI::App* command, GatewayCommand& options) {
+void add_gateway_flags(CLI::App* command, platform::GatewayCommand& options) {
   command
       ->add_option("--etcd", options.etcd,
                    "URL of the registry, or 'none'; default: platform.etcd, else http://127.0.0.1:2379")
@@ -46,7 +46,7 @@ void add_gateway_flags(CLI::App* command, GatewayCommand& options) {
   add_overlay_option(*command);
 }
 
-CLI::App* add_explain_command(CLI::App& gateway, ExplainCommand& options) {
+CLI::App* add_explain_command(CLI::App& gateway, platform::ExplainCommand& options) {
   CLI::App* command =
       gateway.add_subcommand("explain", "Say which route and stages a request takes, without sending it");
   command->add_option("REQUEST", options.words, "An optional method, and a URL or a path: GET /api/orders/7")
@@ -80,7 +80,7 @@ GatewayCommandLine::GatewayCommandLine(CLI::App& command, platform::gateway::Sec
 int GatewayCommandLine::run() const {
   if (command_.got_subcommand("check")) return check_gateway(options_);
   if (command_.got_subcommand("explain")) return explain_request(options_, explain_);
-  if (command_.got_subcommand("reference")) return print_gateway_reference();
+  if (command_.got_subcommand("reference")) return platform::print_gateway_reference();
   if (!options_.project_file.empty()) return run_gateway(options_);
   (command_.get_parent() != nullptr ? command_.get_parent() : &command_)->exit(CLI::RequiredError("FILE"));
   return kWrongUse;

@@ -5,7 +5,7 @@
 
 #include <CLI/App.hpp>
 
-#include "cmd/skerry/gateway/gateway_command.h"
+#include "platform/standalone/standalone_gateway.h"
 
 namespace skerry::cmd {
 
@@ -21,8 +21,8 @@ class GatewayCommandLine {
 
  private:
   CLI::App& command_;
-  GatewayCommand options_;
-  ExplainCommand explain_;
+  platform::GatewayCommand options_;
+  platform::ExplainCommand explain_;
 };
 
 }  // namespace skerry::cmd

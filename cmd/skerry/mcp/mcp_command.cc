@@ -26,11 +26,11 @@ std::optional<std::string> read_message_line() {
 
 }  // namespace
 
-int serve_mcp(const DashboardArguments& arguments) {
+int serve_mcp(const platform::DashboardArguments& arguments) {
   std::signal(SIGPIPE, SIG_IGN);
   // The dashboard is looked up for every call, so the assistant may start before `skerry dev` and outlive it.
   const platform::ReadApi read = [&arguments](std::string target) {
-    return call_dashboard(arguments, "GET", std::move(target));
+    return platform::call_dashboard(arguments, "GET", std::move(target));
   };
   while (const std::optional<std::string> line = read_message_line()) {
     Runtime runtime({.workers = 1});
