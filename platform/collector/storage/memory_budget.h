@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "platform/collector/storage/allocation.h"
-#include "skerry/async/internal/freed_memory.h"
+#include "skerry/base/internal/allocator.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector {

@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/async/internal/freed_memory.h"
 
-#include <malloc.h>
 #include <sys/resource.h>
 
-#include <cstddef>
 #include <utility>
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/internal/periodic.h"
-
-// Null in a program without jemalloc.
-extern "C" [[gnu::weak]] int mallctl(const char* name, void* old, std::size_t* old_size, void* value, std::size_t size);
+#include "skerry/base/internal/allocator.h"
 
 namespace skerry::internal {
 namespace {
@@ -31,12 +27,6 @@ ProcessUse read_process_use() {
 }
 
 }  // namespace
-
-void return_freed_memory() {
-  // 4096 stands for all arenas.
-  if (mallctl != nullptr) mallctl("arena.4096.purge", nullptr, nullptr, nullptr, 0);
-  ::malloc_trim(0);
-}
 
 bool MemoryReturnRule::is_due(ProcessUse now) {
   if (now.processor_time - std::exchange(last_look_, now).processor_time > kMaxQuietProcessorTime) return false;

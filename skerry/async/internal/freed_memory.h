@@ -11,9 +11,6 @@
 
 namespace skerry::internal {
 
-/// Blocks. Gives the free pages of the C library's allocator, and of jemalloc if it is linked, back to the system.
-void return_freed_memory();
-
 /// What a process has used since its start.
 struct ProcessUse {
   std::chrono::microseconds processor_time{0};
