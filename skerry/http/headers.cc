@@ -66,7 +66,10 @@ Result<> Headers::set(std::string_view name, std::string_view value) {
   if (first == count_) return add(name, value);
   value = internal::trim(value);
   if (Result<> valid = validate(name, value, bytes_); !valid) return valid;
+  bool is_secret = false;
+  for (std::size_t i = first; i < count_; i = find(name, i + 1)) is_secret = is_secret || entry(i).is_secret;
   entry(first) = append(name, value);
+  entry(first).is_secret = is_secret;
   if (const std::size_t second = find(name_at(first), first + 1); second < count_) erase(second);
   compact();
   return {};
@@ -198,6 +201,7 @@ void Headers::compact() {
   Headers rebuilt;
   rebuilt.reserve(live);
   for (const Field& field : *this) rebuilt.add_validated(field.name, field.value);
+  for (std::size_t i = 0; i < count_; ++i) rebuilt.entry(i).is_secret = entry(i).is_secret;
   *this = std::move(rebuilt);
 }
 

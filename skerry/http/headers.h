@@ -27,6 +27,10 @@
 
 namespace skerry::http {
 
+namespace internal {
+struct SecretFields;
+}
+
 class Headers {
  public:
   struct Field {
@@ -116,11 +120,13 @@ class Headers {
   friend bool operator==(const Headers& a, const Headers& b);
 
  private:
+  friend struct internal::SecretFields;
   /// The position in the block of a name, which its value follows directly.
   struct Entry {
     std::uint32_t offset;
     std::uint32_t value_size;
     std::uint16_t name_size;
+    bool is_secret = false;
   };
 
   const Entry& entry(std::size_t index) const {

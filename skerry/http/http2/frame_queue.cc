@@ -55,10 +55,11 @@ void append_headers(std::string& out, std::int32_t stream, bool ends_stream, F e
 }  // namespace
 
 void Http2FrameQueue::encode_fields(std::string& out, const Headers& headers) {
-  for (const Headers::Field field : headers) {
-    if (!is_left_out_of_http2(field.name, field.value)) {
-      encoder_.add(out, field.name, field.value, indexing_of(field.name));
-    }
+  for (std::size_t i = 0; i < headers.size(); ++i) {
+    const Headers::Field field = headers[i];
+    if (is_left_out_of_http2(field.name, field.value)) continue;
+    encoder_.add(out, field.name, field.value,
+                 SecretFields::has(headers, i) ? HpackEncoder::Indexing::kNever : indexing_of(field.name));
   }
 }
 

@@ -62,6 +62,7 @@ HpackDecoder::Step HpackDecoder::next(HpackField& field) {
       continue;
     }
     at_start_ = false;
+    field.is_secret = (first & (kIndexed | kIncremental | kNeverIndexed)) == kNeverIndexed;
     bool read = false;
     if ((first & kIndexed) != 0) {
       read = read_indexed(field);

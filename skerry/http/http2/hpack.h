@@ -23,6 +23,8 @@ struct HpackField {
   std::string_view value;
   /// The name and value are a static table entry, so they are valid.
   bool is_static = false;
+  /// The sender has asked that no hop puts it into a table.
+  bool is_secret = false;
   /// A byte, initially 0, stored with the table entry that this field came from or was added to. The caller may cache
   /// facts about the field in it. Null if there is no such entry.
   std::uint8_t* note = nullptr;

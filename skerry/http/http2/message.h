@@ -74,4 +74,12 @@ void join_cookies(Headers& headers);
 /// Host to `authority`. Returns the error to respond with, if any.
 std::optional<Error> find_refusal(RequestHead& head);
 
+/// Marks the fields that arrived as "never indexed". Whoever passes them on must send them in the same way (RFC 7541
+/// section 6.2.3): in a table that several clients share, the size of a message would tell one whether it has guessed
+/// another's secret.
+struct SecretFields {
+  static void mark_last(Headers& headers) { headers.entry(headers.size() - 1).is_secret = true; }
+  static bool has(const Headers& headers, std::size_t index) { return headers.entry(index).is_secret; }
+};
+
 }  // namespace skerry::http::internal

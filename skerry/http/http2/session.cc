@@ -722,9 +722,12 @@ void Http2Session::take_field(Http2Stream& stream, const internal::HpackField& f
 void Http2Session::store_field(Http2Stream& stream, const internal::HpackField& field) {
   using Kind = internal::Http2MessageRules::Kind;
   switch (stream.rules_.check(field.name, field.value, field.is_static, field.note)) {
-    case Kind::kField:
-      (stream.head_done_ ? stream.trailers_ : stream.head_.headers).add_validated(field.name, field.value);
+    case Kind::kField: {
+      Headers& fields = stream.head_done_ ? stream.trailers_ : stream.head_.headers;
+      fields.add_validated(field.name, field.value);
+      if (field.is_secret) internal::SecretFields::mark_last(fields);
       return;
+    }
     case Kind::kMethod:
       stream.head_.method = field.value;
       return;

@@ -344,6 +344,27 @@ TEST(Http2Session, trace_ids_do_not_evict_hpack_entries) {
   EXPECT_LT(answered_bytes("x-kept", kept), 100U);
 }
 
+TEST(Http2Session, a_field_that_arrives_never_indexed_is_passed_on_in_that_way) {
+  RequestHead head{.method = "GET", .target = "/", .authority = "a", .scheme = "http"};
+  ASSERT_TRUE(head.headers.add("x-plain", "1"));
+  ASSERT_TRUE(head.headers.add("cookie", "a=1"));
+  ASSERT_TRUE(head.headers.add("cookie", "b=" + std::string(1000, 'k')));
+  internal::SecretFields::mark_last(head.headers);
+  // The second hop sends what the first has received, with the cookies joined.
+  for (int hop = 0; hop < 2; ++hop) {
+    Http2Pair pair;
+    std::int32_t id = 0;
+    for (int repetition = 0; repetition < 2; ++repetition) {
+      id = (*pair.client.request(head, true))->id();
+      EXPECT_GT(pair.pump().first, 500U) << hop << " " << repetition;
+    }
+    head.headers = pair.server_events.streams[id].request.headers;
+    EXPECT_FALSE(internal::SecretFields::has(head.headers, 0));
+    ASSERT_EQ(head.headers.size(), 2U);
+    EXPECT_TRUE(internal::SecretFields::has(head.headers, 1));
+  }
+}
+
 TEST(Http2Session, te_trailers_is_sent_as_grpc_needs_it) {
   Http2Pair pair;
   const std::int32_t id =
