@@ -13,11 +13,26 @@
 #include "skerry/sql/pool/call_span.h"
 #include "skerry/sql/postgres/error.h"
 #include "skerry/sql/postgres/session.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal::postgres {
 
+namespace {
+
+// Such a function may write, and it may take a cancel request for a reason to return something else. Any word of the
+// statement counts as a name.
+constexpr std::string_view kNamesOwnFunctionSql =
+    "select exists (select from pg_catalog.pg_proc join pg_catalog.pg_language on prolang = pg_language.oid "
+    "where pronamespace <> 'pg_catalog'::regnamespace and lanname not in ('internal', 'c') "
+    "and lower(proname) = any (regexp_split_to_array(lower(?::text), '[^[:alnum:]_]+')))";
+
+}  // namespace
+
 struct SharedReads::KnownStatement {
-  explicit KnownStatement(std::string_view sql) : text(scan_statement(sql)) {}
+  enum class Calls : std::uint8_t { kUnknown, kNoOwnFunction, kOwnFunction };
+
+  KnownStatement(std::string_view sql, bool has_guards)
+      : text(scan_statement(sql)), calls(has_guards && sql.contains('(') ? Calls::kUnknown : Calls::kNoOwnFunction) {}
 
   void note_duration(std::chrono::nanoseconds duration, bool is_first) {
     // The time of a convoy's first read includes the network's, so it only shows how long the work takes at most.
@@ -29,8 +44,24 @@ struct SharedReads::KnownStatement {
     }
   }
   bool is_quick() const { return quick_runs >= kQuickReadsToShare; }
+  bool may_share() const { return is_quick() && calls == Calls::kNoOwnFunction; }
+  // A statement that does not repeat is not worth the question.
+  bool needs_calls() const { return calls == Calls::kUnknown && quick_runs >= kQuickReadsToShare / 2; }
+
+  // Returns whether the session is still fit for use. Without an answer, the statement travels alone.
+  Task<bool> learn_calls(Session* session, PooledSession::Timeout timeout) {
+    const Value sql = text.sql;
+    StatementResult found;
+    session->add(session->statement(kNamesOwnFunctionSql), {&sql, 1}, &found);
+    const Result<> asked = co_await session->exchange(timeout).result();
+    if (session->busy() || session->lost()) co_return false;
+    const bool names_none = asked && found.rows.size() == 1 && !found.rows[0].as<bool>().value_or(true);
+    calls = names_none ? Calls::kNoOwnFunction : Calls::kOwnFunction;
+    co_return true;
+  }
 
   const StatementText text;
+  std::atomic<Calls> calls;
   std::atomic<int> quick_runs{0};
   // The server's time for one run, as a moving average.
   std::atomic<std::chrono::nanoseconds> work{kQuickRead};
@@ -106,10 +137,12 @@ std::shared_ptr<SharedReads::KnownStatement> SharedReads::shareable(const Call& 
   std::shared_ptr<KnownStatement> known;
   {
     const std::lock_guard lock(mutex_);
+    if (paused_until_ && steady_now() < *paused_until_) return nullptr;
+    paused_until_.reset();
     auto found = statements_.find(call.sql);
     if (found == statements_.end()) {
       if (statements_.size() == kMaxPreparedStatements) statements_.clear();
-      found = statements_.emplace(call.sql, std::make_shared<KnownStatement>(call.sql)).first;
+      found = statements_.emplace(call.sql, std::make_shared<KnownStatement>(call.sql, has_guards_)).first;
     }
     known = found->second;
   }
@@ -145,7 +178,7 @@ Task<std::vector<Row>> SharedReads::fetch(Call call, Fetch alone) {
   std::shared_ptr<KnownStatement> statement = shareable(call);
   if (statement == nullptr) co_return co_await alone(std::move(call));
   co_await skerry::internal::EndIfCancelled();
-  const std::shared_ptr<Convoy> convoy = statement->is_quick() ? boarding_convoy() : start_convoy();
+  const std::shared_ptr<Convoy> convoy = statement->may_share() ? boarding_convoy() : start_convoy();
   convoy->expected_work += statement->work.load();
   Read& read = convoy->reads.emplace_back(std::move(call), std::move(statement));
   co_await wait_for_answer(convoy.get(), &read);
@@ -181,7 +214,9 @@ Task<> SharedReads::wait_for_answer(Convoy* convoy, Read* read) {
 
 // Ends when the convoy is deserted. Until then, it keeps a read from holding up those behind it, as one that waits for
 // a lock would. Without the guards, it only does so if that read is of no use.
-Task<> SharedReads::watch_for_trouble(Convoy* convoy) const {
+Task<> SharedReads::watch_for_trouble(Convoy* convoy) {
+  const Read* cancelled = nullptr;
+  std::chrono::steady_clock::time_point cancelled_at;
   for (;;) {
     const bool may_stall = has_guards_ && (convoy->session == nullptr || convoy->has_waiters_behind_running());
     if (!may_stall) co_await convoy->troubled.wait();
@@ -193,9 +228,23 @@ Task<> SharedReads::watch_for_trouble(Convoy* convoy) const {
     convoy->troubled.set();
     read->statement->quick_runs = 0;
     convoy->has_cancelled = true;
+    if (std::exchange(cancelled, read) != read) cancelled_at = steady_now();
+    // A large result is slow to end because its rows are already on their way.
+    if (has_guards_ && !read->is_too_large && steady_now() - cancelled_at >= kCancelPatience) pause_sharing(*convoy);
     // If that fails, statement_timeout still ends the wait.
     co_await convoy->session->cancel_statement();
   }
+}
+
+void SharedReads::pause_sharing(const Convoy& convoy) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(paused_until_, steady_now() + kSharingPause)) return;
+  }
+  log::warning(
+      "cancel requests do not end a read, which holds up others, so reads stop sharing connections for a while; check "
+      "that any proxy in front of PostgreSQL passes them on, or set max_shared_reads to 1",
+      {{"server", fmt::format("{}:{}", convoy.host, convoy.port)}, {"minutes", kSharingPause.count()}});
 }
 
 // The pool cancels what a deserted convoy leaves running.
@@ -221,6 +270,10 @@ Task<> SharedReads::travel(Convoy* convoy) {
   if (!session.keeps_state()) is_behind_pooler_ = true;
   if (!session.keeps_state() || (session.needs_reset() && !co_await session.reset_statements(timeout).result()))
     co_return;
+  if (KnownStatement& first = *convoy->reads.front().statement; first.needs_calls()) {
+    const bool is_fit = co_await first.learn_calls(&session, timeout);
+    if (!is_fit) co_return;
+  }
 
   std::vector<Read*> sent;
   for (Read& read : convoy->reads) {

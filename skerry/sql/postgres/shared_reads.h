@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <unordered_map>
 
@@ -25,6 +26,9 @@ inline constexpr int kQuickReadsToShare = 10;
 inline constexpr std::chrono::milliseconds kMaxConvoyWork{5};
 /// They also take a read out of its convoy if it has held up others for this long.
 inline constexpr std::chrono::milliseconds kStalledRead{100};
+/// That needs cancel requests. If a read outlasts them for this long, no read shares a connection for a while.
+inline constexpr std::chrono::seconds kCancelPatience{1};
+inline constexpr std::chrono::minutes kSharingPause{10};
 
 class SharedReads : public std::enable_shared_from_this<SharedReads> {
  public:
@@ -50,7 +54,8 @@ class SharedReads : public std::enable_shared_from_this<SharedReads> {
   void end_boarding(const Convoy& convoy);
   static Task<> wait_for_answer(Convoy* convoy, Read* read);
   static Task<> run(std::shared_ptr<SharedReads> self, std::shared_ptr<Convoy> convoy);
-  Task<> watch_for_trouble(Convoy* convoy) const;
+  Task<> watch_for_trouble(Convoy* convoy);
+  void pause_sharing(const Convoy& convoy);
   Task<> travel(Convoy* convoy);
 
   const std::shared_ptr<SessionPool> pool_;
@@ -58,6 +63,7 @@ class SharedReads : public std::enable_shared_from_this<SharedReads> {
   const bool has_guards_;
   std::atomic<bool> is_behind_pooler_{false};
   std::mutex mutex_;
+  std::optional<std::chrono::steady_clock::time_point> paused_until_;
   std::unordered_map<std::string, std::shared_ptr<KnownStatement>, TextHash, std::equal_to<>> statements_;
   // The convoys that have no connection yet, and still have room.
   std::unordered_map<const Worker*, std::shared_ptr<Convoy>> boarding_;

@@ -271,6 +271,48 @@ TEST_F(SharedReadsByDefault, reads_of_a_locked_table_wait_side_by_side_and_all_g
   for (const std::string& outcome : reading.get()) EXPECT_TRUE(parse_number<int>(outcome)) << outcome;
 }
 
+TEST_F(SharedReadsByDefault, a_function_that_catches_a_cancel_request_gets_none) {
+  Database& db = open();
+  psql("insert into t values ('a', 0)");
+  psql(
+      "create function Patient() returns int language plpgsql stable as 'begin perform pg_sleep(v) from t; return 1; "
+      "exception when query_canceled then return -1; end'");
+  const Outcomes reads{"select Patient()", "select 2"};
+  prove_quick(db, reads);
+  psql("update t set v = 1");
+  EXPECT_EQ(await(together(db, reads)), (Outcomes{"1", "2"}));
+}
+
+TEST_F(SharedReadsByDefault, stop_sharing_if_cancel_requests_have_no_effect) {
+  conformance::FaultProxy proxy(PostgresServer::shared().port());
+  Database& db = open({.url = url_through(proxy.port()), .postgres = {.max_connections = 2}});
+  psql("insert into t values ('a', 0)");
+  const Outcomes reads{"select pg_backend_pid() from t, pg_sleep(v)", "select pg_backend_pid()"};
+  static CapturedLog log;  // outlives the pool's tasks
+  // One slow run is enough to make a statement travel alone.
+  for (bool has_shared = false; !has_shared && !HasFailure();) {
+    wait_until_shared(db, reads);
+    psql("update t set v = 4");
+    proxy.ignore_connections(1'000);
+    run_all(1, [&]() -> Task<> {
+      const telemetry::AttachTelemetry attached(log.telemetry());
+      const Outcomes held_up = co_await together(db, reads);
+      has_shared = held_up[0] == held_up[1];
+    });
+    proxy.ignore_connections(0);
+    psql("update t set v = 0");
+  }
+  EXPECT_TRUE(log.take().contains("reads stop sharing connections"));
+  const Outcomes quick(2, "select pg_backend_pid() from pg_sleep(0.001)");
+  prove_quick(db, {quick[0]});
+  int apart = 0;
+  for (int round = 0; round < 20; ++round) {
+    const Outcomes processes = await(together(db, quick));
+    apart += processes[0] != processes[1] ? 1 : 0;
+  }
+  EXPECT_GT(apart, 10);
+}
+
 TEST_F(SharedReadsByDefault, reads_that_keep_the_server_busy_do_not_queue_on_one_connection) {
   Database& db = open();
   const Outcomes reads(2, "select pg_backend_pid() from pg_sleep(0.006)");
