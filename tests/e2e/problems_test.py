@@ -130,7 +130,7 @@ class Problems(Standalone):
         (self.folder / "slow").touch()
         [alert] = wait_until("the message", lambda: self.heard(service="web"))
         self.assertRegex(alert["annotations"]["summary"], r"^GET /work takes [\d.]+ m?s instead of [\d.]+ ms for")
-        self.assertTrue(alert["annotations"]["doubt"])
+        self.assertTrue(alert["annotations"].get("doubt"), alert)
 
     def test_a_problem_can_be_silenced_and_no_generated_rule_repeats_it(self):
         self.launch(evaluation_interval="200ms", generated_rules={"down_for": "5s"},

@@ -184,7 +184,8 @@ std::string doubt_about(const Symptom& symptom, const SymptomCause& cause, const
     return fmt::format("{} of the {} traces that were read lead there", cause.traces, symptom.traces);
   if (cause.traces < kMinSureTraces)
     return cause.traces == 1 ? "only one trace leads there" : fmt::format("only {} traces lead there", cause.traces);
-  if (cause.kind == BlamedKind::kPeer && !origin.service.empty() && origin.name == origin.service)
+  // One instance's errors are its own. Its waits need not be: a few slow requests may have met it by chance.
+  if (cause.kind == BlamedKind::kPeer && !origin.service.empty() && (origin.name == origin.service || cause.is_wait))
     return fmt::format("{} has sent no spans for these requests, so the cause may lie in what it calls",
                        origin.service);
   // Many drivers make a span for a statement, but none for connecting.

@@ -84,6 +84,17 @@ TEST(Symptoms, a_connection_that_fails_without_a_span_leaves_a_doubt) {
   EXPECT_EQ(doubt("KeyError: 7"), "");
 }
 
+TEST(Symptoms, the_wait_of_one_instance_without_spans_leaves_a_doubt) {
+  const auto doubt = [](bool is_wait) {
+    SymptomCause cause{BlamedKind::kPeer, "gateway", "127.0.0.1:4002", "web"};
+    cause.is_wait = is_wait;
+    const OverviewFacts facts = facts_of({failing("gateway", "GET /", 0, cause)});
+    return facts.evidence.at(facts.problems.at(0).id).doubt;
+  };
+  EXPECT_TRUE(doubt(true).contains("has sent no spans"));
+  EXPECT_EQ(doubt(false), "");
+}
+
 TEST(Symptoms, a_few_requests_that_wake_a_service_are_no_problem) {
   Symptom symptom = failing("gateway", "GET /", 0, {.kind = BlamedKind::kPeer, .service = "gateway", .peer = "risk"});
   symptom.seconds = 2;
