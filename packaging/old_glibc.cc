@@ -81,7 +81,8 @@ void arc4random_buf(void* buffer, std::size_t size) noexcept {
   }
 }
 
-std::uint32_t arc4random() noexcept {
+// Weak, because a simulation has its own.
+[[gnu::weak]] std::uint32_t arc4random() noexcept {
   std::uint32_t value = 0;
   arc4random_buf(&value, sizeof value);
   return value;

@@ -31,6 +31,7 @@ done
 quoted="'$prefix'"
 cat >"$prefix/activate.new" <<END
 # Source this file to build services with the kit in this folder.
+test -f $quoted/toolchain/activate || echo "the kit has moved; run bin/skerry-toolchain in its new folder" >&2
 . $quoted/toolchain/activate
 export PATH=$quoted/bin:$quoted/kit/bin:"\$PATH"
 export CMAKE_PREFIX_PATH=$quoted:$quoted/kit:"\$CMAKE_PREFIX_PATH"

@@ -53,7 +53,9 @@ Task<std::string> build_test(std::string preset, bool for_debugger) {
   const ProcessOptions build{cmake, {"--build", folder, "--target", kTarget}, {}};
   if (!(co_await run_showing(build)).clean()) {
     co_return Error::aborted(
-        "{} was not built; if that target is unknown, call skerry_add_simulation() in CMakeLists.txt", kTarget);
+        "{} was not built; correct the errors above, or if the target is unknown, call skerry_add_simulation() in "
+        "CMakeLists.txt",
+        kTarget);
   }
   co_return (folder / kTarget).string();
 }

@@ -158,6 +158,11 @@ class NewTest(Projects):
         source = project / "src/service.cc"
         self.addCleanup(source.write_text, source.read_text())
         replace_in(source, "insert into notes", "insert into nodes")
+        # The check compiles a copy, which needs what CMake says about the original.
+        build = project / "CMakeLists.txt"
+        self.addCleanup(build.write_text, build.read_text())
+        build.write_text(build.read_text() + "set_property(SOURCE src/service.cc PROPERTY COMPILE_DEFINITIONS OWN)\n")
+        source.write_text(source.read_text() + "static_assert(OWN);\n")
         with self.assertRaisesRegex(AssertionError, r"src/service.cc:\d+: .*no such table: nodes"):
             self.command(project, *check)
 

@@ -2,11 +2,10 @@
 """From the archive to a service that answers, for a user without root on a system without a compiler."""
 
 import shutil
-import time
 import unittest
 
 import roots
-from programs import CONSUMER, DEV_OPTIONS, beyond_glibc, endpoints_of, request, serving
+from programs import CONSUMER, assert_new_project_works, beyond_glibc
 from roots import ROOT
 
 USER = "1000:1000"
@@ -72,15 +71,9 @@ class Kit(unittest.TestCase):
             shutil.copy(archive, root.path / "tmp/skerry.tar.gz")
             # skerry-toolchain tells from this file that the archive was unpacked to its end.
             self.assertRegex(roots.run("tar", "tf", archive).split()[-1], "/share/skerry/skerry_gdb.py$")
-            start = time.monotonic()
             root.run("bash", "-ec", AT_HOME + "mkdir kit; tar xf /tmp/skerry.tar.gz -C kit --strip-components=1;"
                      "kit/bin/skerry-toolchain", user=USER)
-            script = WITH_KIT + f"skerry new demo; cd demo; exec skerry dev --watch skerry.yaml {' '.join(DEV_OPTIONS)}"
-            with serving(root, "bash", "-ec", script, user=USER, limit=600):
-                answer = request(endpoints_of(root)["gateway"], "GET", "/hello/world")
-                self.assertEqual(answer.json, {"text": "Hello, world!"})
-            print(f"from the archive to the first answer: {time.monotonic() - start:.0f} s", flush=True)
-            root.run("bash", "-ec", WITH_KIT + "cd demo; ninja -C build/debug -j2; build/debug/demo_test", user=USER)
+            assert_new_project_works(root, WITH_KIT, user=USER)
             self.check_that_projects_find_the_libraries_of_the_kit(root)
             self.check_module_scanning_lto_and_sanitizer_reports(root)
 

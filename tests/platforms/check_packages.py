@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 import roots
-from programs import CONSUMER, assert_greets, beyond_glibc, empty_project, platform, request
+from programs import CONSUMER, assert_greets, assert_new_project_works, beyond_glibc, empty_project, platform, request
 from roots import ROOT, Root, run
 
 PACKAGES = ROOT / "build/package"
@@ -95,5 +95,6 @@ class Packages(unittest.TestCase):
             assert_greets(root.path / "usr/bin/skerry", root.path / "tmp/consumer/build/greeter")
             for program in ("greeter", "consumer"):
                 self.assertEqual(beyond_glibc(root.path / "tmp/consumer/build" / program, (2, 36)), [])
+            assert_new_project_works(root, "cd /tmp;")
             root.run("dpkg", "--remove", "libskerry-dev", "skerry")
             self.assertEqual([path for path in files_of(root) if "skerry" in path.name], [])

@@ -62,6 +62,21 @@ def empty_project(root: Root) -> str:
     return "/tmp/skerry.yaml"
 
 
+def assert_new_project_works(root: Root, shell: str, options: str = "", preset: str = "test",
+                             user: str = "0:0") -> None:
+    """`skerry new demo`, its tests, its simulation and a call through the gateway. Each command follows `shell`."""
+    root.run("bash", "-ec", f"{shell} skerry new demo {options}", user=user)
+    shell += f" cd demo; export CMAKE_BUILD_PARALLEL_LEVEL={len(os.sched_getaffinity(0))};"
+    tested = root.run("bash", "-ec", f"{shell} cmake --preset {preset}; cmake --build --preset {preset};"
+                      f"ctest --preset {preset}", user=user)
+    assert re.search(r"simulation \.+ +Passed", tested), tested
+    root.run("bash", "-ec", f"{shell} skerry simulate --seeds 20", user=user)
+    with serving(root, "bash", "-ec", f"{shell} exec skerry dev --watch skerry.yaml {' '.join(DEV_OPTIONS)}",
+                 user=user, limit=600):
+        answer = request(endpoints_of(root)["gateway"], "GET", "/hello/world")
+        assert answer.json == {"text": "Hello, world!"}, answer.body
+
+
 def assert_greets(skerry: Path, greeter: Path) -> None:
     """Calls the service of tests/install/consumer through the gateway."""
     with tempfile.TemporaryDirectory() as folder:

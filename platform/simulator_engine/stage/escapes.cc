@@ -10,6 +10,7 @@
 
 #include <array>
 #include <cstdarg>
+#include <cstdlib>
 #include <ctime>
 #include <random>
 
@@ -132,11 +133,18 @@ SKERRY_GUARD(int, creat, (const char* path, mode_t mode), (path, mode), report_w
 SKERRY_GUARD(int, mkstemp, (char* path), (path), report_write(path))
 SKERRY_GUARD(char*, mkdtemp, (char* path), (path), report_write(path))
 SKERRY_GUARD(int, getentropy, (void* out, std::size_t bytes), (out, bytes), report_escape(kRandomAdvice))
-SKERRY_GUARD(std::uint32_t, arc4random, (), (), report_escape(kRandomAdvice))
 SKERRY_GUARD(pid_t, getpid, (), (), if (Stage::current_node() != nullptr) return kSimulatedPid)
 SKERRY_GUARD(ssize_t, getrandom, (unsigned char* out, std::size_t bytes, unsigned flags), (out, bytes, flags),
              if (Stage::current_node() != nullptr &&
                  fill_randomly(out, static_cast<int>(bytes)) == 1) return static_cast<ssize_t>(bytes))
+
+// Before version 2.36, glibc has none to pass the call on to.
+std::uint32_t guarded_arc4random() asm("arc4random");
+std::uint32_t guarded_arc4random() {
+  std::uint32_t value = 0;
+  if (guarded_getentropy(&value, sizeof value) != 0) std::abort();
+  return value;
+}
 
 // A debug build of skerry/async has its own guards for these.
 #if !defined(SKERRY_DEBUG) || defined(SKERRY_SANITIZED)
