@@ -18,7 +18,9 @@ Task<discovery::Instance> InstanceAdmin::find() {
   const discovery::RegistryListing listing = co_await list();
   const auto at = std::ranges::find(listing.instances, name_.id, &discovery::Instance::id);
   if (at != listing.instances.end()) co_return *at;
-  co_return Error::not_found("{0} has no instance {1}; see `skerry ctl instances list {0}`", name_.service, name_.id);
+  co_return Error::not_found(
+      "{0} has no instance {1}; see `skerry ctl instances list {0}`, or `skerry ctl ps {0}` for one that is not ready",
+      name_.service, name_.id);
 }
 
 Task<> InstanceAdmin::add(discovery::Instance instance) {

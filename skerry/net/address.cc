@@ -53,6 +53,7 @@ Result<HostPort> HostPort::parse(std::string_view text) {
     }
     return HostPort{std::string(text), 0};
   }
+  if (text.contains("://")) return skerry::fail(bad_host_port(text, "this is a URL; leave out its scheme and path"));
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos) return skerry::fail(bad_host_port(text, "the port is missing"));
   std::string_view host = text.substr(0, colon);

@@ -3,10 +3,18 @@
 
 #include <CLI/CLI.hpp>
 
+#include "skerry/base/internal/quantity.h"
+
 namespace skerry::cmd {
 namespace {
 
 constexpr int kMaxWaitSeconds = 3'600;
+
+// Leaves anything else to the check of the number.
+std::string seconds_of_duration(const std::string& text) {
+  const auto duration = parse_flag_duration(text, std::chrono::seconds(kMaxWaitSeconds));
+  return duration ? std::to_string(std::chrono::ceil<std::chrono::seconds>(*duration).count()) : text;
+}
 
 class ConfigParser {
  public:
@@ -119,7 +127,8 @@ class ConfigParser {
   void add_wait(CLI::App& command) {
     CLI::Option* wait =
         command.add_flag("--wait", arguments_.wait, "Wait for the running instances, and fail if one rejects it");
-    command.add_option("--timeout", arguments_.wait_seconds, "Seconds to wait")
+    command.add_option("--timeout", arguments_.wait_seconds, "Seconds to wait, or a duration such as 2m")
+        ->transform(seconds_of_duration, "", "")
         ->check(CLI::Range(1, kMaxWaitSeconds))
         ->capture_default_str()
         ->needs(wait);

@@ -96,6 +96,8 @@ class DiscoveryCommand {
   Task<std::string> list_instances() {
     const discovery::InstanceTraits wanted = co_await discovery::parse_traits(arguments_.traits);
     discovery::RegistryListing listing = co_await admin_.list();
+    if (listing.instances.empty() && !name_.service.empty() && !arguments_.json)
+      print_to(stderr, "check the name in `skerry ctl services`; `skerry ctl ps` also shows what is not ready\n");
     std::erase_if(listing.instances, [&](const discovery::Instance& instance) {
       return (!wanted.version.empty() && instance.version != wanted.version) ||
              (!wanted.zone.empty() && instance.zone != wanted.zone) ||

@@ -7,6 +7,7 @@
 #include "grpc/health/v1/health.pb.h"
 
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/grpc/framing.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/stream.h"
@@ -36,8 +37,8 @@ Task<> probe_http(http::Client& client, http::RequestHead head, net::HostPort ad
   // Reading the body also keeps the connection reusable.
   const std::string body = (co_await response.body.read_all(kMaxProbeResponseBytes).result()).value_or("");
   if (response.status / 100 == 2) co_return;
-  co_await unhealthy_answer(
-      fmt::format("status {}{}{}", response.status, body.empty() ? "" : ": ", body.substr(0, kMaxQuotedBytes)));
+  const std::string_view quoted = trim_end(std::string_view(body).substr(0, kMaxQuotedBytes), " \t\r\n");
+  co_await unhealthy_answer(fmt::format("status {}{}{}", response.status, quoted.empty() ? "" : ": ", quoted));
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ class Documents(ConfigTest):
             self.assertEqual(self.ctl("diff", self.name, "--file", file), "")
         self.assertIn("unchanged", self.ctl("put", self.name, "a.properties"))
         (self.folder / "banner.html").write_bytes(b"<p>Sale!\r\n")
-        self.ctl("put", f"texts/{self.name}", "banner.html", "--wait")
+        self.ctl("put", f"texts/{self.name}", "banner.html", "--wait", "--timeout", "1m")
         self.assertEqual(probe.get("/banner").body, b"<p>Sale!\r\n")
         self.ctl("delete", f"texts/{self.name}", "--wait")
         self.assertEqual(probe.get("/banner").body, b"no banner")
