@@ -96,6 +96,13 @@ if(TARGET absl::base)
 endif()
 if(NOT TARGET skerry_re2)
   skerry_find_library(libre2-dev re2)
+  # On Debian 13, RE2 uses Abseil and protobuf does not. The inline functions of RE2's headers call it.
+  if(TARGET skerry_re2 AND PkgConfig_FOUND)
+    pkg_check_modules(skerry_re2_module QUIET re2)
+    set(skerry_abseil ${skerry_re2_module_LINK_LIBRARIES})
+    list(FILTER skerry_abseil INCLUDE REGEX absl_)
+    set_property(TARGET skerry_re2 APPEND PROPERTY INTERFACE_LINK_LIBRARIES ${skerry_abseil})
+  endif()
 endif()
 
 # Names and lines for code addresses: libbacktrace, or its copy in GCC's runtime. The installed package has chosen.
