@@ -19,20 +19,18 @@ namespace skerry::sql::internal::postgres {
 
 namespace {
 
-// Such a function may write, and it may take a cancel request for a reason to return something else. Any word of the
-// statement counts as a name.
-constexpr std::string_view kNamesOwnFunctionSql =
-    "select exists (select from pg_catalog.pg_proc join pg_catalog.pg_language on prolang = pg_language.oid "
-    "where pronamespace <> 'pg_catalog'::regnamespace and lanname not in ('internal', 'c') "
-    "and lower(proname) = any (regexp_split_to_array(lower(?::text), '[^[:alnum:]_]+')))";
+// A function that catches a cancel request turns it into a wrong answer. No statement's text shows what it runs,
+// through views, operators and policies, so this asks about the whole database. PL/pgSQL has to name the error to catch
+// it.
+constexpr std::string_view kCatchingFunctionSql =
+    "select proname::text from pg_catalog.pg_proc join pg_catalog.pg_language on prolang = pg_language.oid "
+    "where lanname not in ('internal', 'c', 'sql') "
+    "and (lanname <> 'plpgsql' or prosrc ~* 'query_canceled|operator_intervention|57014|57000') limit 1";
 
 }  // namespace
 
 struct SharedReads::KnownStatement {
-  enum class Calls : std::uint8_t { kUnknown, kNoOwnFunction, kOwnFunction };
-
-  KnownStatement(std::string_view sql, bool has_guards)
-      : text(scan_statement(sql)), calls(has_guards && sql.contains('(') ? Calls::kUnknown : Calls::kNoOwnFunction) {}
+  explicit KnownStatement(std::string_view sql) : text(scan_statement(sql)) {}
 
   void note_duration(std::chrono::nanoseconds duration, bool is_first) {
     // The time of a convoy's first read includes the network's, so it only shows how long the work takes at most.
@@ -44,24 +42,8 @@ struct SharedReads::KnownStatement {
     }
   }
   bool is_quick() const { return quick_runs >= kQuickReadsToShare; }
-  bool may_share() const { return is_quick() && calls == Calls::kNoOwnFunction; }
-  // A statement that does not repeat is not worth the question.
-  bool needs_calls() const { return calls == Calls::kUnknown && quick_runs >= kQuickReadsToShare / 2; }
-
-  // Returns whether the session is still fit for use. Without an answer, the statement travels alone.
-  Task<bool> learn_calls(Session* session, PooledSession::Timeout timeout) {
-    const Value sql = text.sql;
-    StatementResult found;
-    session->add(session->statement(kNamesOwnFunctionSql), {&sql, 1}, &found);
-    const Result<> asked = co_await session->exchange(timeout).result();
-    if (session->busy() || session->lost()) co_return false;
-    const bool names_none = asked && found.rows.size() == 1 && !found.rows[0].as<bool>().value_or(true);
-    calls = names_none ? Calls::kNoOwnFunction : Calls::kOwnFunction;
-    co_return true;
-  }
 
   const StatementText text;
-  std::atomic<Calls> calls;
   std::atomic<int> quick_runs{0};
   // The server's time for one run, as a moving average.
   std::atomic<std::chrono::nanoseconds> work{kQuickRead};
@@ -130,7 +112,10 @@ struct SharedReads::Convoy {
 };
 
 SharedReads::SharedReads(std::shared_ptr<SessionPool> pool, std::size_t max_reads)
-    : pool_(std::move(pool)), max_reads_(max_reads), has_guards_(edition::has("sql.shared_reads")) {}
+    : pool_(std::move(pool)),
+      max_reads_(max_reads),
+      has_guards_(edition::has("sql.shared_reads")),
+      may_cancel_(!has_guards_) {}
 
 std::shared_ptr<SharedReads::KnownStatement> SharedReads::shareable(const Call& call) {
   if (call.timeout || is_behind_pooler_) return nullptr;
@@ -142,7 +127,7 @@ std::shared_ptr<SharedReads::KnownStatement> SharedReads::shareable(const Call& 
     auto found = statements_.find(call.sql);
     if (found == statements_.end()) {
       if (statements_.size() == kMaxPreparedStatements) statements_.clear();
-      found = statements_.emplace(call.sql, std::make_shared<KnownStatement>(call.sql, has_guards_)).first;
+      found = statements_.emplace(call.sql, std::make_shared<KnownStatement>(call.sql)).first;
     }
     known = found->second;
   }
@@ -178,7 +163,7 @@ Task<std::vector<Row>> SharedReads::fetch(Call call, Fetch alone) {
   std::shared_ptr<KnownStatement> statement = shareable(call);
   if (statement == nullptr) co_return co_await alone(std::move(call));
   co_await skerry::internal::EndIfCancelled();
-  const std::shared_ptr<Convoy> convoy = statement->may_share() ? boarding_convoy() : start_convoy();
+  const std::shared_ptr<Convoy> convoy = statement->is_quick() && may_cancel_ ? boarding_convoy() : start_convoy();
   convoy->expected_work += statement->work.load();
   Read& read = convoy->reads.emplace_back(std::move(call), std::move(statement));
   co_await wait_for_answer(convoy.get(), &read);
@@ -217,11 +202,13 @@ Task<> SharedReads::wait_for_answer(Convoy* convoy, Read* read) {
 Task<> SharedReads::watch_for_trouble(Convoy* convoy) {
   const Read* cancelled = nullptr;
   std::chrono::steady_clock::time_point cancelled_at;
+  bool is_in_vain = false;
   for (;;) {
     const bool may_stall = has_guards_ && (convoy->session == nullptr || convoy->has_waiters_behind_running());
     if (!may_stall) co_await convoy->troubled.wait();
     const Read* read = convoy->running;
-    const auto patience = convoy->troubled.is_set() ? kQuickRead : kStalledRead;
+    std::chrono::milliseconds patience = convoy->troubled.is_set() ? kQuickRead : kStalledRead;
+    if (is_in_vain) patience = kCancelPatience;
     if (co_await with_timeout(patience, convoy->deserted.wait()).result()) co_return;
     if (read == nullptr || read != convoy->running) continue;
     if (!read->is_abandoned && !read->is_too_large && !(has_guards_ && convoy->has_waiters_behind_running())) continue;
@@ -230,7 +217,8 @@ Task<> SharedReads::watch_for_trouble(Convoy* convoy) {
     convoy->has_cancelled = true;
     if (std::exchange(cancelled, read) != read) cancelled_at = steady_now();
     // A large result is slow to end because its rows are already on their way.
-    if (has_guards_ && !read->is_too_large && steady_now() - cancelled_at >= kCancelPatience) pause_sharing(*convoy);
+    is_in_vain = has_guards_ && !read->is_too_large && steady_now() - cancelled_at >= kCancelPatience;
+    if (is_in_vain) pause_sharing(*convoy);
     // If that fails, statement_timeout still ends the wait.
     co_await convoy->session->cancel_statement();
   }
@@ -245,6 +233,21 @@ void SharedReads::pause_sharing(const Convoy& convoy) {
       "cancel requests do not end a read, which holds up others, so reads stop sharing connections for a while; check "
       "that any proxy in front of PostgreSQL passes them on, or set max_shared_reads to 1",
       {{"server", fmt::format("{}:{}", convoy.host, convoy.port)}, {"minutes", kSharingPause.count()}});
+}
+
+Task<> SharedReads::look_for_catching_function(Session* session, PooledSession::Timeout timeout) {
+  StatementResult found;
+  session->add(session->statement(kCatchingFunctionSql), {}, &found);
+  const Result<> asked = co_await session->exchange(timeout).result();
+  if (session->busy() || session->lost()) co_return;
+  may_cancel_ = asked && found.rows.empty();
+  if (has_said_why_.exchange(!may_cancel_) || may_cancel_) co_return;
+  if (asked) {
+    log::info("reads do not share connections, because a function of the database may catch cancel requests",
+              {{"function", found.rows[0].as<std::string>().value_or("")}});
+  } else {
+    log::info("reads do not share connections, because pg_proc cannot be read", {{"error", asked.error().message()}});
+  }
 }
 
 // The pool cancels what a deserted convoy leaves running.
@@ -270,9 +273,9 @@ Task<> SharedReads::travel(Convoy* convoy) {
   if (!session.keeps_state()) is_behind_pooler_ = true;
   if (!session.keeps_state() || (session.needs_reset() && !co_await session.reset_statements(timeout).result()))
     co_return;
-  if (KnownStatement& first = *convoy->reads.front().statement; first.needs_calls()) {
-    const bool is_fit = co_await first.learn_calls(&session, timeout);
-    if (!is_fit) co_return;
+  if (has_guards_ && function_looks_.allows()) {
+    co_await look_for_catching_function(&session, timeout);
+    if (session.busy() || session.lost() || (!may_cancel_ && convoy->reads.size() > 1)) co_return;
   }
 
   std::vector<Read*> sent;

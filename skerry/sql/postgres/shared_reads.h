@@ -14,6 +14,7 @@
 #include <string>
 #include <unordered_map>
 
+#include "skerry/base/internal/throttle.h"
 #include "skerry/sql/pool/session_pool.h"
 #include "skerry/sql/postgres/statement_text.h"
 
@@ -29,6 +30,10 @@ inline constexpr std::chrono::milliseconds kStalledRead{100};
 /// That needs cancel requests. If a read outlasts them for this long, no read shares a connection for a while.
 inline constexpr std::chrono::seconds kCancelPatience{1};
 inline constexpr std::chrono::minutes kSharingPause{10};
+/// Nor does one while a function of the database may catch them, which is looked up this often.
+inline constexpr std::chrono::minutes kFunctionLookInterval{1};
+
+class Session;
 
 class SharedReads : public std::enable_shared_from_this<SharedReads> {
  public:
@@ -56,11 +61,15 @@ class SharedReads : public std::enable_shared_from_this<SharedReads> {
   static Task<> run(std::shared_ptr<SharedReads> self, std::shared_ptr<Convoy> convoy);
   Task<> watch_for_trouble(Convoy* convoy);
   void pause_sharing(const Convoy& convoy);
+  Task<> look_for_catching_function(Session* session, PooledSession::Timeout timeout);
   Task<> travel(Convoy* convoy);
 
   const std::shared_ptr<SessionPool> pool_;
   const std::size_t max_reads_;
   const bool has_guards_;
+  std::atomic<bool> may_cancel_;
+  std::atomic<bool> has_said_why_{false};
+  skerry::internal::Throttle function_looks_{kFunctionLookInterval};
   std::atomic<bool> is_behind_pooler_{false};
   std::mutex mutex_;
   std::optional<std::chrono::steady_clock::time_point> paused_until_;

@@ -277,10 +277,12 @@ TEST_F(SharedReadsByDefault, a_function_that_catches_a_cancel_request_gets_none)
   psql(
       "create function Patient() returns int language plpgsql stable as 'begin perform pg_sleep(v) from t; return 1; "
       "exception when query_canceled then return -1; end'");
-  const Outcomes reads{"select Patient()", "select 2"};
+  psql("create view hidden as select Patient()");
+  const Outcomes reads{"select * from hidden", "select 2"};
   prove_quick(db, reads);
   psql("update t set v = 1");
   EXPECT_EQ(await(together(db, reads)), (Outcomes{"1", "2"}));
+  psql("drop function Patient cascade");
 }
 
 TEST_F(SharedReadsByDefault, stop_sharing_if_cancel_requests_have_no_effect) {
