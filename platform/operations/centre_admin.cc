@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/operations/centre_admin.h"
 
+#include <boost/json/value.hpp>
+
 #include <set>
 #include <utility>
 
@@ -49,8 +51,11 @@ Task<std::vector<std::string>> CentreAdmin::names(std::string scope) {
 }
 
 Task<std::vector<std::string>> CentreAdmin::reencrypt(std::string scope, config::KeyRing keys) {
+  const std::map<std::string, config::ConfigKey> listed = co_await keys_in(scope);
+  if (listed.empty() && !scope.empty())
+    co_await Error::not_found("keep the old keys: no documents in {}; see `skerry ctl config list`", scope);
   std::vector<std::string> changed;
-  for (const auto& [name, key] : co_await keys_in(std::move(scope))) {
+  for (const auto& [name, key] : listed) {
     CentreLayer found = co_await centre_.read(key);
     for (CentreDocument& stored : found) {
       const Result<std::string> text = keys.reencrypt(stored.document.text);

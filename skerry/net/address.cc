@@ -55,7 +55,11 @@ Result<HostPort> HostPort::parse(std::string_view text) {
   }
   if (text.contains("://")) return skerry::fail(bad_host_port(text, "this is a URL; leave out its scheme and path"));
   const std::size_t colon = text.rfind(':');
-  if (colon == std::string_view::npos) return skerry::fail(bad_host_port(text, "the port is missing"));
+  if (colon == std::string_view::npos) {
+    const bool is_port = !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
+    return skerry::fail(
+        bad_host_port(text, is_port ? "the host is missing, such as 127.0.0.1" : "the port is missing"));
+  }
   std::string_view host = text.substr(0, colon);
   const std::string_view digits = text.substr(colon + 1);
   if (host.starts_with('[') && host.ends_with(']')) {

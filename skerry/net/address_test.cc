@@ -19,6 +19,7 @@ TEST(HostPort, reports_parse_errors) {
   EXPECT_NE(HostPort::parse(":80").error().message().find("host is empty"), std::string::npos);
   EXPECT_NE(HostPort::parse("::1:80").error().message().find("brackets"), std::string::npos);
   EXPECT_NE(HostPort::parse("http://a:80").error().message().find("is a URL"), std::string::npos);
+  EXPECT_NE(HostPort::parse("2379").error().message().find("the host is missing"), std::string::npos);
   for (const char* text : {"a:65536", "a:-1", "a:8o", "a:", "a: 80"}) {
     const auto parsed = HostPort::parse(text);
     ASSERT_FALSE(parsed) << text;

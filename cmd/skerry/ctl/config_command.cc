@@ -230,7 +230,10 @@ class ConfigCommand {
     std::vector<config::Change> changes;
     std::string text;
     std::vector<std::string> failures;
-    for (const config::DocumentInfo& document : co_await store_.list(co_await scope())) {
+    const std::vector<config::DocumentInfo> documents = co_await store_.list(co_await scope());
+    if (documents.empty() && !arguments_.name.empty())
+      co_await Error::not_found("keep the old keys: no documents in {}; see `skerry ctl config list`", arguments_.name);
+    for (const config::DocumentInfo& document : documents) {
       const std::string name = platform::document_name(document.key());
       platform::DocumentAdmin one(store_, document.key());
       const Result<config::Store::Outcome> outcome = co_await one.reencrypt(document, keys_, options).result();

@@ -20,8 +20,9 @@ constexpr std::size_t kMaxWatchedBytes = 4'096;
 
 // As they begin in a mangled name. G and T begin the compiler's guards and tables.
 constexpr auto kLibraryNamespaces = std::to_array<std::string_view>(
-    {"6skerry", "St", "G", "T", "9__gnu_cxx", "10__cxxabiv1", "6google", "4absl", "3fmt", "7testing", "6spdlog",
-     "5boost", "10prometheus", "8simdjson", "3re2", "4YAML", "4toml"});
+    {"6skerry", "St",       "G",       "T",        "9__gnu_cxx",    "10__cxxabiv1",    "6google", "4absl",
+     "3fmt",    "7testing", "6spdlog", "5boost",   "10prometheus",  "8simdjson",       "3re2",    "4YAML",
+     "4toml",   "6__asan",  "6__lsan", "7__ubsan", "11__sanitizer", "14__interception"});
 constexpr auto kLibraryNames =
     std::to_array<std::string_view>({"descriptor_table_", "_default_instance_", "file_level_", "sqlite3", "je_", "rd_",
                                      "OPENSSL_", "ossl_", "skerry_"});

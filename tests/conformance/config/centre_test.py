@@ -218,6 +218,7 @@ class Secrets(ConfigTest):
         self.ctl("gray", "abort", self.name)
 
         # The instance lacks the new key at first, and recovers when the key arrives.
+        self.refused("keep the old keys: no documents in typo", "reencrypt", "typo", SKERRY_SECRET_KEYS=f"{new},{old}")
         self.ctl("reencrypt", "public/default", SKERRY_SECRET_KEYS=f"{new},{old}")
         self.refused("a secret needs the key", "status", self.name, "--wait")
         file.write_text(new)
