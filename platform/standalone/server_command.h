@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry etcd`, `skerry kafka`, `skerry collector` and `skerry gateway` each run one standalone server until SIGINT or
+// `skerry etcd`, `kafka`, `collector`, `dashboard` and `gateway` each run one standalone server until SIGINT or
 // SIGTERM. Each returns the exit code: 0 after a graceful shutdown, 1 on failure, 2 for an invalid option.
 #pragma once
 

@@ -84,10 +84,7 @@ Task<> serve_collector(CollectorCommand command, ServerProcess* process) {
 }  // namespace
 
 int run_collector(const CollectorCommand& command) {
-  return run_server({.name = "collector",
-                     .admin = command.admin,
-                     .drain_delay = command.drain_delay,
-                     .log_format = command.log_format},
+  return run_server(server_process_options("collector", command),
                     [&](ServerProcess& process) { return serve_collector(command, &process); });
 }
 

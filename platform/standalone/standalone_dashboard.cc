@@ -96,10 +96,7 @@ Task<> serve_dashboard(DashboardCommand command, ServerProcess* process) {
 }  // namespace
 
 int run_dashboard(const DashboardCommand& command) {
-  return run_server({.name = "dashboard",
-                     .admin = command.admin,
-                     .drain_delay = command.drain_delay,
-                     .log_format = command.log_format},
+  return run_server(server_process_options("dashboard", command),
                     [&](ServerProcess& process) { return serve_dashboard(command, &process); });
 }
 
