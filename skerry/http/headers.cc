@@ -41,6 +41,7 @@ Headers::Headers(const Headers& other) { *this = other; }
 Headers& Headers::operator=(const Headers& other) {
   if (this == &other) return *this;
   clear();
+  has_secret_target_ = other.has_secret_target_;
   if (other.count_ == 0) return *this;
   const std::size_t entries = other.count_ * sizeof(Entry);
   if (capacity_ < other.capacity_) {
@@ -87,6 +88,7 @@ std::size_t Headers::remove(std::string_view name) {
 void Headers::clear() {
   bytes_ = 0;
   count_ = 0;
+  has_secret_target_ = false;
 }
 
 void Headers::reserve(std::size_t bytes) {
@@ -202,6 +204,7 @@ void Headers::compact() {
   rebuilt.reserve(live);
   for (const Field& field : *this) rebuilt.add_validated(field.name, field.value);
   for (std::size_t i = 0; i < count_; ++i) rebuilt.entry(i).is_secret = entry(i).is_secret;
+  rebuilt.has_secret_target_ = has_secret_target_;
   *this = std::move(rebuilt);
 }
 

@@ -53,12 +53,14 @@ class Headers {
       : block_(std::move(other.block_)),
         capacity_(std::exchange(other.capacity_, 0)),
         bytes_(std::exchange(other.bytes_, 0)),
-        count_(std::exchange(other.count_, 0)) {}
+        count_(std::exchange(other.count_, 0)),
+        has_secret_target_(std::exchange(other.has_secret_target_, false)) {}
   Headers& operator=(Headers&& other) noexcept {
     block_ = std::move(other.block_);
     capacity_ = std::exchange(other.capacity_, 0);
     bytes_ = std::exchange(other.bytes_, 0);
     count_ = std::exchange(other.count_, 0);
+    has_secret_target_ = std::exchange(other.has_secret_target_, false);
     return *this;
   }
   ~Headers() = default;
@@ -71,6 +73,15 @@ class Headers {
   Result<> set(std::string_view name, std::string_view value);
   /// Removes all headers with this name and returns their number.
   std::size_t remove(std::string_view name);
+  /// Removes the headers for which `is_unwanted(Field)` is true.
+  template <class Predicate>
+  void remove_if(Predicate is_unwanted) {
+    std::uint32_t kept = 0;
+    for (std::size_t i = 0; i < count_; ++i) {
+      if (!is_unwanted((*this)[i])) entry(kept++) = entry(i);
+    }
+    if (std::exchange(count_, kept) != kept) compact();
+  }
   void clear();
   /// Reserves space for this many bytes of names and values.
   void reserve(std::size_t bytes);
@@ -147,6 +158,8 @@ class Headers {
   std::size_t capacity_ = 0;
   std::uint32_t bytes_ = 0;
   std::uint32_t count_ = 0;
+  /// Entry::is_secret for the request's path and authority. It is here so that it goes wherever the headers go.
+  bool has_secret_target_ = false;
 };
 
 /// Whether `name` is a valid header name: a token of at most kMaxNameBytes.

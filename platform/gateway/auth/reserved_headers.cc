@@ -30,13 +30,7 @@ bool is_reserved_header(std::string_view name, const std::vector<ReservedName>& 
 }
 
 void remove_reserved(http::Headers& headers, const std::vector<ReservedName>& names) {
-  const auto is_reserved = [&](http::Headers::Field field) { return is_reserved_header(field.name, names); };
-  if (std::none_of(headers.begin(), headers.end(), is_reserved)) return;
-  http::Headers kept;
-  for (const http::Headers::Field field : headers) {
-    if (!is_reserved(field)) kept.add_validated(field.name, field.value);
-  }
-  headers = std::move(kept);
+  headers.remove_if([&](http::Headers::Field field) { return is_reserved_header(field.name, names); });
 }
 
 /// The gateway decides by the headers alone, so nobody may send a trailer in place of one that it checks or writes.

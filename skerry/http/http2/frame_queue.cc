@@ -79,10 +79,12 @@ void Http2FrameQueue::add_request(std::int32_t stream, const RequestHead& head, 
     encoder_.begin(out);
     encoder_.add(out, ":method", head.method);
     encoder_.add(out, ":scheme", head.scheme.empty() ? std::string_view("http") : head.scheme);
-    encoder_.add(out, ":authority", head.authority);
+    using enum HpackEncoder::Indexing;
+    const bool is_secret = SecretFields::has_target(head.headers);
+    encoder_.add(out, ":authority", head.authority, is_secret ? kNever : kIncremental);
     // The paths of gRPC and its kin repeat. Most others hold an ID, and would push useful fields out of the table.
-    encoder_.add(out, ":path", head.target,
-                 head.method == "POST" ? HpackEncoder::Indexing::kIncremental : HpackEncoder::Indexing::kNameOnly);
+    const HpackEncoder::Indexing usual = head.method == "POST" ? kIncremental : kNameOnly;
+    encoder_.add(out, ":path", head.target, is_secret ? kNever : usual);
     if (const auto length = head.headers.get("content-length"); length && with_length) {
       encoder_.add(out, "content-length", *length);
     }

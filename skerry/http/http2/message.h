@@ -80,6 +80,9 @@ std::optional<Error> find_refusal(RequestHead& head);
 struct SecretFields {
   static void mark_last(Headers& headers) { headers.entry(headers.size() - 1).is_secret = true; }
   static bool has(const Headers& headers, std::size_t index) { return headers.entry(index).is_secret; }
+  /// One mark stands for both :path and :authority.
+  static void mark_target(Headers& headers) { headers.has_secret_target_ = true; }
+  static bool has_target(const Headers& headers) { return headers.has_secret_target_; }
 };
 
 }  // namespace skerry::http::internal

@@ -373,8 +373,15 @@ std::size_t Http2Session::needed_bytes(std::string_view bytes) {
 void Http2Session::take_frame(std::string_view bytes) {
   const FrameHeader header = internal::read_frame_header(bytes);
   const std::string_view payload = bytes.substr(kFrameHeaderBytes);
-  if (header.length > internal::kMaxFrameBytes)
-    return fail_with(Http2Error::kFrameSizeError, "frame exceeds the maximum frame size");
+  if (header.length > internal::kMaxFrameBytes) {
+    // Any text looks like such a frame.
+    const bool is_other_protocol = side_ == Side::kClient && expects_ == Expects::kSettings;
+    return fail_with(Http2Error::kFrameSizeError,
+                     is_other_protocol
+                         ? "the server does not speak HTTP/2; if it speaks HTTP/1.1, set `protocol: http1` "
+                           "on the gateway's route, or Protocol::kHttp1 in a client"
+                         : "frame exceeds the maximum frame size");
+  }
   if (expects_ == Expects::kSettings) {
     if (header.type != FrameType::kSettings || header.has(internal::kAckFlag)) {
       return fail_with(Http2Error::kProtocolError, "the first frame is not SETTINGS");
@@ -736,9 +743,11 @@ void Http2Session::store_field(Http2Stream& stream, const internal::HpackField& 
       return;
     case Kind::kPath:
       stream.head_.target = field.value;
+      if (field.is_secret) internal::SecretFields::mark_target(stream.head_.headers);
       return;
     case Kind::kAuthority:
       stream.head_.authority = field.value;
+      if (field.is_secret) internal::SecretFields::mark_target(stream.head_.headers);
       return;
     case Kind::kStatus:
       stream.status_ = 0;

@@ -365,6 +365,39 @@ TEST(Http2Session, a_field_that_arrives_never_indexed_is_passed_on_in_that_way) 
   }
 }
 
+TEST(Http2Session, a_path_that_arrives_never_indexed_is_passed_on_in_that_way) {
+  RequestHead head{.method = "POST", .target = "/" + std::string(1000, 'k'), .authority = "a", .scheme = "http"};
+  internal::SecretFields::mark_target(head.headers);
+  for (int hop = 0; hop < 2; ++hop) {
+    Http2Pair pair;
+    std::int32_t id = 0;
+    for (int repetition = 0; repetition < 2; ++repetition) {
+      id = (*pair.client.request(head, true))->id();
+      EXPECT_GT(pair.pump().first, 500U) << hop << " " << repetition;
+    }
+    head = pair.server_events.streams[id].request;
+  }
+}
+
+TEST(Http2Session, removing_other_fields_keeps_what_is_never_indexed) {
+  Headers headers;
+  ASSERT_TRUE(headers.add("x-large", std::string(100'000, 'k')));
+  ASSERT_TRUE(headers.add("x-secret", "1"));
+  internal::SecretFields::mark_last(headers);
+  internal::SecretFields::mark_target(headers);
+  headers.remove_if([](Headers::Field field) { return field.name == "x-large"; });
+  ASSERT_EQ(headers, one_field("x-secret", "1"));
+  EXPECT_TRUE(internal::SecretFields::has(headers, 0));
+  EXPECT_TRUE(internal::SecretFields::has_target(headers));
+}
+
+TEST(Http2Session, a_client_names_the_way_out_if_the_server_answers_in_http_1) {
+  Http2Pair pair;
+  const Result<> received = pair.client.receive("HTTP/1.1 400 Bad Request\r\n\r\n", {});
+  ASSERT_FALSE(received);
+  EXPECT_TRUE(received.error().message().contains("protocol: http1")) << received.error().message();
+}
+
 TEST(Http2Session, te_trailers_is_sent_as_grpc_needs_it) {
   Http2Pair pair;
   const std::int32_t id =
