@@ -26,6 +26,10 @@ constexpr std::string_view kCatchingFunctionSql =
     "select proname::text from pg_catalog.pg_proc join pg_catalog.pg_language on prolang = pg_language.oid "
     "where lanname not in ('internal', 'c', 'sql') "
     "and (lanname <> 'plpgsql' or prosrc ~* 'query_canceled|operator_intervention|57014|57000') limit 1";
+// A cancel request that comes too late for its read may hit that question.
+constexpr int kFunctionLookAttempts = 3;
+
+bool is_cancelled(const Error& error) { return error.detail("sqlstate") == "57014"; }
 
 }  // namespace
 
@@ -105,6 +109,10 @@ struct SharedReads::Convoy {
   Session* session = nullptr;
   Read* running = nullptr;
   bool has_cancelled = false;
+  // Cancel requests that have not come back as an error. A function may have caught one, so the reads that succeed
+  // meanwhile wait for another look at the database's functions.
+  std::size_t open_cancels = 0;
+  std::vector<Read*> doubtful;
   // For spans.
   std::string database;
   std::string host;
@@ -215,6 +223,7 @@ Task<> SharedReads::watch_for_trouble(Convoy* convoy) {
     convoy->troubled.set();
     read->statement->quick_runs = 0;
     convoy->has_cancelled = true;
+    ++convoy->open_cancels;
     if (std::exchange(cancelled, read) != read) cancelled_at = steady_now();
     // A large result is slow to end because its rows are already on their way.
     is_in_vain = has_guards_ && !read->is_too_large && steady_now() - cancelled_at >= kCancelPatience;
@@ -237,9 +246,14 @@ void SharedReads::pause_sharing(const Convoy& convoy) {
 
 Task<> SharedReads::look_for_catching_function(Session* session, PooledSession::Timeout timeout) {
   StatementResult found;
-  session->add(session->statement(kCatchingFunctionSql), {}, &found);
-  const Result<> asked = co_await session->exchange(timeout).result();
-  if (session->busy() || session->lost()) co_return;
+  Result<> asked;
+  for (int attempt = 0; attempt < kFunctionLookAttempts; ++attempt) {
+    found = {};
+    session->add(session->statement(kCatchingFunctionSql), {}, &found);
+    asked = co_await session->exchange(timeout).result();
+    if (session->busy() || session->lost()) co_return;
+    if (asked || !is_cancelled(asked.error())) break;
+  }
   may_cancel_ = asked && found.rows.empty();
   if (has_said_why_.exchange(!may_cancel_) || may_cancel_) co_return;
   if (asked) {
@@ -247,6 +261,21 @@ Task<> SharedReads::look_for_catching_function(Session* session, PooledSession::
               {{"function", found.rows[0].as<std::string>().value_or("")}});
   } else {
     log::info("reads do not share connections, because pg_proc cannot be read", {{"error", asked.error().message()}});
+  }
+}
+
+// These reads have committed, so they cannot run again.
+Task<> SharedReads::settle_doubts(Convoy* convoy, PooledSession::Timeout timeout) {
+  Session* session = convoy->session;
+  const auto is_usable = [session] { return !session->busy() && !session->lost(); };
+  if (is_usable()) co_await look_for_catching_function(session, timeout);
+  for (Read* read : convoy->doubtful) {
+    if (!is_usable() || !may_cancel_) {
+      read->failure = Error::unavailable(
+          "a function of the database may have caught a cancel request, so the result of this read may be wrong; try "
+          "again");
+    }
+    read->answered.set();
   }
 }
 
@@ -301,9 +330,11 @@ Task<> SharedReads::travel(Convoy* convoy) {
     if (convoy->running != nullptr) convoy->running->place.reset();
     const auto now = steady_now();
     read.statement->note_duration(now - std::exchange(last_answer, now), &read == sent.front());
+    if (!failure && has_guards_ && convoy->open_cancels > 0) return convoy->doubtful.push_back(&read);
+    if (failure && is_cancelled(*failure) && convoy->open_cancels > 0) --convoy->open_cancels;
     // The server has rolled such a read back, so it may run again.
     read.must_go_alone = failure && (is_conflict(*failure) || failure->detail("sqlstate") == "25006" ||
-                                     (convoy->has_cancelled && failure->detail("sqlstate") == "57014") ||
+                                     (convoy->has_cancelled && is_cancelled(*failure)) ||
                                      (session.has_stale_statements() && may_be_stale_statement(*failure)));
     if (!read.must_go_alone) read.failure = failure;
     read.answered.set();
@@ -319,6 +350,7 @@ Task<> SharedReads::travel(Convoy* convoy) {
     convoy->troubled.set();
   };
   const Result<> done = co_await session.exchange_apart(timeout, std::ref(answer), note_excess).result();
+  if (!convoy->doubtful.empty()) co_await settle_doubts(convoy, timeout);
   if (done || !session.busy()) co_return;
   if (session.lost()) co_await done.error();
   answer(done.error());

@@ -62,6 +62,7 @@ class SharedReads : public std::enable_shared_from_this<SharedReads> {
   Task<> watch_for_trouble(Convoy* convoy);
   void pause_sharing(const Convoy& convoy);
   Task<> look_for_catching_function(Session* session, PooledSession::Timeout timeout);
+  Task<> settle_doubts(Convoy* convoy, PooledSession::Timeout timeout);
   Task<> travel(Convoy* convoy);
 
   const std::shared_ptr<SessionPool> pool_;

@@ -285,6 +285,32 @@ TEST_F(SharedReadsByDefault, a_function_that_catches_a_cancel_request_gets_none)
   psql("drop function Patient cascade");
 }
 
+TEST_F(SharedReadsByDefault, a_function_that_has_just_begun_to_catch_cancel_requests_gives_no_wrong_answer) {
+  open();  // creates the table
+  psql("insert into t values ('a', 0)");
+  const auto define = [this](std::string_view handler) {
+    psql(
+        fmt::format("create or replace function Changed() returns int language plpgsql stable as 'begin perform "
+                    "pg_sleep(v) from t; return pg_backend_pid(); {} end'",
+                    handler));
+  };
+  const Outcomes reads{"select Changed()", "select pg_backend_pid()"};
+  // One slow run is enough to make a statement travel alone.
+  for (bool has_shared = false; !has_shared && !HasFailure();) {
+    define("");
+    psql("update t set v = 0");
+    Database& db = open({.postgres = {.max_connections = 2}});
+    wait_until_shared(db, reads);
+    define("exception when query_canceled then return -1;");
+    psql("update t set v = 2");
+    const std::string outcome = await(together(db, reads))[0];
+    has_shared = outcome == "UNAVAILABLE";
+    EXPECT_TRUE(has_shared || parse_number<int>(outcome) > 0) << outcome;
+    EXPECT_GT(parse_number<int>(await(together(db, reads))[0]), 0);
+  }
+  psql("drop function Changed");
+}
+
 TEST_F(SharedReadsByDefault, stop_sharing_if_cancel_requests_have_no_effect) {
   conformance::FaultProxy proxy(PostgresServer::shared().port());
   Database& db = open({.url = url_through(proxy.port()), .postgres = {.max_connections = 2}});
