@@ -66,10 +66,16 @@ Task<std::vector<std::string>> CentreAdmin::reencrypt(std::string scope, config:
   co_return std::move(changed);
 }
 
-Task<config::Archive> CentreAdmin::export_documents(std::string scope) {
+Task<CentreExport> CentreAdmin::export_documents(std::string scope) {
   config::Archive archive;
+  std::vector<std::string> warnings;
   for (const auto& [name, key] : co_await keys_in(std::move(scope))) {
     CentreLayer found = co_await centre_.read(key);
+    if (found.size() > 1) {
+      warnings.push_back(
+          fmt::format("{} is made up of {} and {}, which etcd would not merge; join them before you import there", name,
+                      found[0].name, found[1].name));
+    }
     for (CentreDocument& stored : found) {
       if (Result<std::string> valid = check(stored.document); !valid) co_await std::move(valid).error().annotate(name);
       const bool needs_extension = found.size() > 1 && config::internal::format_by_extension(stored.name);
@@ -77,7 +83,7 @@ Task<config::Archive> CentreAdmin::export_documents(std::string scope) {
       archive.documents.push_back({key.namespace_, key.group, id, stored.document.format, stored.document.text, {}});
     }
   }
-  co_return std::move(archive);
+  co_return CentreExport{std::move(archive), std::move(warnings)};
 }
 
 Task<config::ImportResult> CentreAdmin::import_documents(config::Archive archive, config::ImportOptions options) {

@@ -15,6 +15,11 @@ namespace skerry::platform {
 /// Fails if `document` must not take the place of `stored`.
 Result<> check_replacement(const config::internal::CentreDocument& stored, const config::Document& document);
 
+struct CentreExport {
+  config::Archive archive;
+  std::vector<std::string> warnings;
+};
+
 /// The centre must outlive this object. A `scope` is a prefix of the documents' names.
 class CentreAdmin {
  public:
@@ -28,7 +33,7 @@ class CentreAdmin {
   Task<std::vector<std::string>> names(std::string scope);
   /// Returns the names of the documents that it has changed.
   Task<std::vector<std::string>> reencrypt(std::string scope, config::KeyRing keys);
-  Task<config::Archive> export_documents(std::string scope);
+  Task<CentreExport> export_documents(std::string scope);
   /// Writes nothing before all documents have been checked.
   Task<config::ImportResult> import_documents(config::Archive archive, config::ImportOptions options);
 

@@ -23,7 +23,9 @@ Task<std::optional<etcd::Revision>> plan_import(Store& store, PendingImport pend
   const Document document{.format = pending.archived.format, .text = pending.archived.text};
   const Result<StoredDocument> current = co_await store.get(key).result();
   if (!current && current.error().code() != Code::kNotFound) co_return current.error();
-  const bool is_same = current && current->format == document.format && current->text == document.text;
+  const bool is_same =
+      current && current->format == document.format &&
+      (current->text == document.text || store.keys().reencrypt(document.text, current->text) == current->text);
   if (is_same || (current && options.on_conflict == OnConflict::kSkip)) {
     (is_same ? result.unchanged : result.skipped).push_back(internal::name_of(key));
     co_return std::optional<etcd::Revision>();

@@ -132,31 +132,47 @@ Result<std::string> KeyRing::decrypt(std::string_view document, std::vector<std:
   });
 }
 
-Result<std::string> KeyRing::reencrypt(std::string_view document) const {
+// Each secret is reused once, so that the document does not reveal which of its secrets are equal.
+class KeyRing::Reuse {
+ public:
+  Reuse(const KeyRing& ring, std::string_view previous, std::string_view document) : ring_(ring) {
+    (void)replace_spans(previous, kSecretStart, ')', [&](std::string_view secret) -> Result<std::string> {
+      Result<std::string> plain = ring.open(secret);
+      if (plain && ring.uses_first_key(secret) && !document.contains(secret)) known_.emplace(*plain, secret);
+      return std::string();
+    });
+  }
+
+  Result<std::string> encrypt(const std::string& plain) {
+    const auto found = known_.lower_bound(plain);
+    if (found == known_.end() || found->first != plain) return ring_.encrypt(plain);
+    return std::move(known_.extract(found).mapped());
+  }
+
+ private:
+  const KeyRing& ring_;
+  std::multimap<std::string, std::string> known_;
+};
+
+Result<std::string> KeyRing::reencrypt(std::string_view document, std::string_view previous) const {
+  Reuse reuse(*this, previous, document);
   return replace_spans(document, kSecretStart, ')', [&](std::string_view secret) -> Result<std::string> {
     Result<std::string> plain = open(secret);
     if (!plain) return plain;
     if (uses_first_key(secret)) return std::string(secret);
-    return encrypt(*plain);
+    return reuse.encrypt(*plain);
   });
 }
 
 Result<std::string> KeyRing::encrypt_references(std::string_view document, const std::filesystem::path& folder,
                                                 std::string_view previous) const {
-  // Each secret is reused once, so that the document does not reveal which of its secrets are equal.
-  std::multimap<std::string, std::string> known;
-  (void)replace_spans(previous, kSecretStart, ')', [&](std::string_view secret) -> Result<std::string> {
-    if (Result<std::string> plain = open(secret); plain && uses_first_key(secret)) known.emplace(*plain, secret);
-    return std::string();
-  });
+  Reuse reuse(*this, previous, document);
   return replace_spans(document, kSecretReference, '}', [&](std::string_view reference) -> Result<std::string> {
     reference.remove_prefix(kSecretReference.size());
     reference.remove_suffix(1);
     Result<std::string> plain = referenced_secret(reference, folder);
     if (!plain) return plain;
-    const auto found = known.lower_bound(*plain);
-    if (found == known.end() || found->first != *plain) return encrypt(*plain);
-    return std::move(known.extract(found).mapped());
+    return reuse.encrypt(*plain);
   });
 }
 

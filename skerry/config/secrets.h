@@ -42,8 +42,9 @@ class KeyRing {
   /// Replaces each secret with its plain text, escaped if `document` is JSON, and appends the plain texts to
   /// `revealed`. Errors: FAILED_PRECONDITION if a key is missing, INVALID_ARGUMENT if a secret has been altered.
   Result<std::string> decrypt(std::string_view document, std::vector<std::string>* revealed = nullptr) const;
-  /// Encrypts with the first key each secret that uses another key. Fails like decrypt().
-  Result<std::string> reencrypt(std::string_view document) const;
+  /// Encrypts with the first key each secret that uses another key. Reuses the secrets of `previous`, so that doing it
+  /// again gives the same text. Fails like decrypt().
+  Result<std::string> reencrypt(std::string_view document, std::string_view previous = {}) const;
   /// Replaces ${secret:VARIABLE} and ${secret:file:PATH} with the encrypted value of the variable or the file, which is
   /// relative to `folder`. Reuses the secrets of `previous`, so that an unchanged document stays the same. Blocks.
   Result<std::string> encrypt_references(std::string_view document, const std::filesystem::path& folder,
@@ -54,6 +55,7 @@ class KeyRing {
     std::string id;
     std::string bytes;
   };
+  class Reuse;
   Result<std::string> open(std::string_view secret) const;
   bool uses_first_key(std::string_view secret) const;
 

@@ -193,7 +193,11 @@ Task<DocumentStatus> Store::status(ConfigKey key) {
 
 Task<Edit> Store::prepare(ConfigKey key, Edit edit, bool force) {
   edit.document = co_await internal::normalize(*std::move(edit.document));
-  if (!keys_.empty()) edit.document->text = co_await keys_.reencrypt(edit.document->text);
+  if (!keys_.empty() && has_secret(edit.document->text)) {
+    const Result<StoredDocument> current = co_await get(key).result();
+    if (!current && current.error().code() != Code::kNotFound) co_return current.error();
+    edit.document->text = co_await keys_.reencrypt(edit.document->text, current ? current->text : "");
+  }
   const std::vector<boost::json::value> parsed = co_await parse_schemas(co_await schemas(key), force);
   const internal::SchemaSet set(parsed);
   edit.value = co_await internal::served_form(*edit.document, set);

@@ -96,6 +96,8 @@ class Store {
   /// With keys, each secret in a new version is verified and is encrypted with the first key.
   explicit Store(std::shared_ptr<etcd::Client> client, KeyRing keys = {});
 
+  const KeyRing& keys() const { return keys_; }
+
   /// Lists the documents whose name (namespace/group/data_id) starts with `prefix`, sorted by name.
   Task<std::vector<DocumentInfo>> list(std::string prefix = {});
   /// Returns the current document, or NOT_FOUND.

@@ -9,6 +9,7 @@
 #include "platform/operations/centre_admin.h"
 #include "platform/operations/document_admin.h"
 #include "platform/operations/printable_text.h"
+#include "skerry/base/internal/standard_streams.h"
 #include "skerry/config/internal/centre_url.h"
 #include "skerry/config/internal/document_checks.h"
 #include "skerry/process/options.h"
@@ -77,7 +78,7 @@ class CentreCommand {
     if (const auto format = config::internal::format_by_extension(key.data_id)) before = config::Document{*format, ""};
     if (!stored.name.empty()) before = stored.document;
     config::Document document = co_await read_config_document(arguments_, keys_, before);
-    if (!keys_.empty()) document.text = co_await keys_.reencrypt(document.text);
+    if (!keys_.empty()) document.text = co_await keys_.reencrypt(document.text, stored.document.text);
     const std::string value = co_await admin_.check(document);
     if (arguments_.action == ConfigAction::kDiff) {
       const std::string text = platform::labelled_diff("current", stored.document.text, arguments_.file, document.text);
@@ -95,7 +96,8 @@ class CentreCommand {
   Task<> visit_all() {
     const std::string scope = co_await parse_document_scope(arguments_.name);
     if (arguments_.action == ConfigAction::kExport) {
-      const config::Archive archive = co_await admin_.export_documents(scope);
+      const auto [archive, warnings] = co_await admin_.export_documents(scope);
+      for (const std::string& warning : warnings) print_to(stderr, "warning: {}\n", platform::one_line(warning));
       if (archive.documents.empty() && !scope.empty()) co_await Error::not_found("no documents in {}", arguments_.name);
       output_ += archive_text(archive);
       co_return;

@@ -50,11 +50,16 @@ Result<std::string> short_path(const ConfigKey& key) {
 }
 
 std::optional<ConfigKey> key_of_path(std::string_view path) {
-  if (format_by_extension(path)) path = path.substr(0, path.rfind('.'));
   const auto slashes = std::ranges::count(path, '/');
   const std::string_view defaults = slashes == 0 ? "public/default/" : slashes == 1 ? "public/" : "";
-  Result<ConfigKey> key = ConfigKey::parse(fmt::format("{}{}{}", kConfigRoot, defaults, path));
-  return key ? std::optional(*std::move(key)) : std::nullopt;
+  // Only its whole name finds a file such as order.YAML.
+  for (const std::string_view name : {path.substr(0, path.rfind('.')), path}) {
+    const Result<ConfigKey> key = ConfigKey::parse(fmt::format("{}{}{}", kConfigRoot, defaults, name));
+    if (!key) continue;
+    const std::vector<std::string> read = with_extensions(short_path(*key).value_or(""));
+    if (std::ranges::find(read, path) != read.end()) return *key;
+  }
+  return std::nullopt;
 }
 
 }  // namespace skerry::config::internal

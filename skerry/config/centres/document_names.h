@@ -24,6 +24,7 @@ Result<std::string> with_extension(const std::string& name, Format format);
 
 /// [[NAMESPACE/]GROUP/]DATA_ID, without the defaults. Fails for a part that is "." or "..".
 Result<std::string> short_path(const ConfigKey& key);
+/// The key under which a document at this path is read, if there is one.
 std::optional<ConfigKey> key_of_path(std::string_view path);
 
 }  // namespace skerry::config::internal

@@ -67,6 +67,11 @@ Result<> overwrite(const fs::path& name, const std::string& text) {
   std::error_code error;
   const fs::path target = fs::weakly_canonical(name, error);
   if (error) return fail(system_error(error.value(), name.string()));
+  for (const fs::path& folder : {target.parent_path(), target.parent_path().parent_path()}) {
+    if (!fs::is_regular_file(folder, error)) continue;
+    return fail(Error::failed_precondition("{} is a document, so it cannot be the folder of {}; rename one of them",
+                                           folder.string(), name.string()));
+  }
   struct stat model{};
   const bool is_new = ::stat(target.c_str(), &model) != 0;
   Result<> written = disk::internal::replace_file(target, text);

@@ -198,6 +198,19 @@ class GrayReleases(ConfigTest):
 
 
 class Secrets(ConfigTest):
+    def test_put_and_import_can_be_repeated_while_keys_rotate(self) -> None:
+        old, new = self.ctl("keygen"), self.ctl("keygen")
+        text = json.dumps({"password": self.ctl("encrypt", stdin="hunter2", SKERRY_SECRET_KEYS=old).strip()})
+        self.ctl("put", f"{self.name}/g/a", "-", stdin=text)
+        archive, both = self.ctl("export", self.name), f"{new},{old}"
+        for _ in range(2):
+            self.ctl("put", self.name, "-", stdin=text, SKERRY_SECRET_KEYS=both)
+        self.assertEqual(len(self.history()), 1)
+        for outcome in ("1 published, 0 unchanged", "0 published, 1 unchanged"):
+            self.assertIn(outcome, self.ctl("import", "-", "--namespace", self.name + "-copy", stdin=archive,
+                                            SKERRY_SECRET_KEYS=both))
+        self.assertIn("hunter2", self.ctl("get", f"{self.name}-copy/g/a", "--decrypt", SKERRY_SECRET_KEYS=new))
+
     def test_plain_text_never_reaches_the_registry_and_keys_rotate(self) -> None:
         plain = 'hunter2 "\\é$'
         old, new = self.ctl("keygen"), self.ctl("keygen")

@@ -210,8 +210,22 @@ class OnCentre(centres.ProbeTest):
         (self.folder / "a.yaml").chmod(0o604)
         self.put("a.yaml", "a: 3")
         self.assertEqual([path.stat().st_mode & 0o777 for path in sorted(self.folder.glob("a.*"))], [0o640, 0o604])
-        self.assertEqual([it["data_id"] for it in json.loads(self.ctl("export"))["documents"]],
-                         ["a.yaml", "a.properties"])
+        archive, warning = self.ctl("export").split("warning: ")
+        self.assertEqual([it["data_id"] for it in json.loads(archive)["documents"]], ["a.yaml", "a.properties"])
+        self.assertIn("which etcd would not merge", warning)
+
+    @only("files")
+    def test_the_list_has_the_files_that_can_be_read_and_no_others(self) -> None:
+        folder = self.folder / "centre"
+        self.variables["SKERRY_CONFIG"] = f"file:{folder}"
+        (folder / "default").mkdir(parents=True)
+        for name in ("a.yaml", "b.YAML", "c.yaml.json", "default/unread.yaml"):
+            (folder / name).write_text('{"limit": 1}')
+        names = ["a", "b.YAML", "c.yaml.json"]
+        self.assertEqual([name.split("/")[-1] for name in self.ctl("list").split()], names)
+        self.assertEqual([it["data_id"] for it in json.loads(self.ctl("export"))["documents"]], names)
+        self.put("text", "hello", "text")
+        self.assertIn("rename one of them", self.ctl("put", "text/a", "-", stdin="{}", fails=True))
 
     @only("etcd", "files", "consul", *NACOS)
     def test_a_shared_document_may_be_in_another_group(self) -> None:
