@@ -5,7 +5,7 @@ skerry_library(platform_standalone_gateway
   PRIVATE_DEPS skerry::config_kafka_bus skerry::platform_project)
 
 skerry_library(platform_standalone
-  SRCS standalone_collector.cc standalone_dashboard.cc standalone_etcd.cc standalone_kafka.cc
+  SRCS foreign_data.cc standalone_collector.cc standalone_dashboard.cc standalone_etcd.cc standalone_kafka.cc
   DEPS skerry::platform_etcd skerry::platform_hosting skerry::platform_kafka
   PRIVATE_DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_operations
                skerry::platform_project)

@@ -6,6 +6,7 @@
 #include "platform/etcd/database_restore.h"
 #include "platform/etcd/server.h"
 #include "platform/hosting/server_process.h"
+#include "platform/standalone/foreign_data.h"
 #include "skerry/async/scope.h"
 #include "skerry/base/internal/standard_streams.h"
 
@@ -26,6 +27,7 @@ int run_etcd(const EtcdCommand& command) {
     for (const std::string& url : command.advertise) {
       options.advertise.push_back(url.contains("://") ? url : fmt::format("{}://{}", scheme, url));
     }
+    co_await warn_of_foreign_data(command.data, ".wal");
     std::unique_ptr<etcd::Server> server = co_await etcd::Server::open(std::move(options));
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&] { return server->run(); });

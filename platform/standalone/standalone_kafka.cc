@@ -6,6 +6,7 @@
 #include "platform/hosting/server_process.h"
 #include "platform/hosting/users_file.h"
 #include "platform/kafka/server.h"
+#include "platform/standalone/foreign_data.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
@@ -45,6 +46,7 @@ int run_kafka(const KafkaCommand& command) {
     const skerry::kafka::Properties passwords = options.sasl.passwords;
     options.groups.initial_rebalance_delay = std::chrono::milliseconds(command.group_initial_delay_ms);
     options.metrics = &process.telemetry().metrics();
+    co_await warn_of_foreign_data(command.data, "cluster_id");
     std::unique_ptr<kafka::Server> server = co_await kafka::Server::open(std::move(options));
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&] { return server->run(); });

@@ -176,6 +176,18 @@ class Options(Standalone):
         self.assertIn("is in use by process", dev.output())
         self.assertNotIn("--ports", dev.output())
 
+    def test_a_store_warns_when_it_starts_empty_among_the_data_of_another(self) -> None:
+        for first, second in (("etcd", "kafka"), ("kafka", "etcd")):
+            for name, warns in ((first, False), (first, False), (second, True)):
+                server = self.server(name, "--data", "of-" + first)
+                self.assertEqual(server.stop(), 0)
+                self.assertEqual("holds other data" in server.output(), warns, server.output())
+
+    def test_scale_refuses_a_negative_number_in_plain_words(self) -> None:
+        program = self.start(binary("skerry"), "ctl", "scale", "shop", "-1")
+        self.assertEqual(program.wait(), 2)
+        self.assertIn("expected the total number of instances", program.output())
+
     def test_an_invalid_value_names_its_option(self) -> None:
         etcd = self.server("etcd")
         for command in ([binary("e2e-lazy")], [binary("skerry"), "gateway", self.project()]):

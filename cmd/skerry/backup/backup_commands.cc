@@ -22,8 +22,8 @@ namespace {
 namespace backup = platform::backup;
 
 /// Prints the warnings, and returns "registry, broker, 6 databases, 4.2 MiB".
-std::string report_contents(const backup::Manifest& manifest) {
-  for (const std::string& warning : manifest.warnings) print_to(stderr, "warning: {}\n", warning);
+std::string report_contents(const backup::Manifest& manifest, std::string_view when = " (when the backup was taken)") {
+  for (const std::string& warning : manifest.warnings) print_to(stderr, "warning: {}{}\n", warning, when);
   const auto databases = std::ranges::count(manifest.entries, backup::Kind::kDatabase, &backup::Entry::kind);
   return fmt::format("{}{}{} database{}, {}", manifest.has(backup::kRegistryFolder) ? "registry, " : "",
                      manifest.has(backup::kBrokerLogFolder) ? "broker, " : "", databases, databases == 1 ? "" : "s",
@@ -130,7 +130,7 @@ Result<std::string> BackupCommands::take() const {
   if (!taken) return fail(std::move(taken));
   std::string output =
       fmt::format("saved {}{} ({}); writes paused for {} ms\n", taken->manifest.has_losses() ? "" : "and verified ",
-                  taken->path.string(), report_contents(taken->manifest), taken->manifest.pause_ms);
+                  taken->path.string(), report_contents(taken->manifest, ""), taken->manifest.pause_ms);
   output += report_expiry({.removed = taken->removed}, "");
   if (taken->manifest.is_guarded() && taken->manifest.has_losses()) {
     return fail(Error::failed_precondition("{}{}", output, backup::kIncompleteText));

@@ -12,6 +12,7 @@
 
 #include "platform/control/project_client.h"
 #include "skerry/async/runtime.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/http/uri.h"
 
@@ -38,7 +39,9 @@ ControlCommands::ControlCommands(CLI::App& app) {
   add_change(ctl, "start", "Start a service that is stopped, sleeping, or waiting for a dependency");
   CLI::Option_group* size = add_change(ctl, "scale", "Set the number of instances until skerry dev ends")
                                 ->add_option_group("size", "Specify a number or --reset");
-  size->add_option("INSTANCES", scale_.instances, "The number of instances");
+  size->add_option("INSTANCES", scale_.instances, "The number of instances")->check([](const std::string& text) {
+    return parse_number<std::uint32_t>(text) ? "" : "expected the total number of instances, such as 0 or 3";
+  });
   size->add_flag("--reset", scale_.reset, "Return to the project file's instances or scale");
   size->require_option(1);
   add(ctl, "hosts", "List the hosts of a system that runs on several")

@@ -49,8 +49,10 @@ Task<> ResponseStream::write_frame(std::string) {
 Result<Compression> check_response(const http::ResponseHead& head) {
   const std::string_view content_type = head.headers.get("content-type").value_or("");
   if (head.status != kHttpOk) {
-    return fail(
-        Error::make(code_for_http_status(head.status), "the server responded with HTTP status {}", head.status));
+    return fail(Error::make(
+        code_for_http_status(head.status),
+        "the server responded with HTTP status {} instead of gRPC; check its address and any proxy in between",
+        head.status));
   }
   if (parse_content_type(content_type).protocol != Protocol::kGrpc) {
     return fail(Error::unknown("the server responded with unexpected content type \"{}\"", content_type));

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/standalone/foreign_data.h"
+
+#include <string>
+#include <vector>
+
+#include "skerry/async/blocking.h"
+#include "skerry/disk/posix_disk.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::platform {
+
+Task<> warn_of_foreign_data(std::filesystem::path directory, std::string_view own_ending) {
+  // The server reports a directory that cannot be read.
+  const Result<std::vector<std::string>> names =
+      co_await blocking([directory] { return disk::PosixDisk().list(directory.string()); }).result();
+  if (!names) co_return;
+  std::string found;
+  for (const std::string& name : *names) {
+    if (name.ends_with(own_ending)) co_return;
+    if (name != "lock" && name != "lost+found" && !name.starts_with('.')) found = name;
+  }
+  if (found.empty()) co_return;
+  log::warning("starting empty in a directory that holds other data; if you expected existing data, check --data",
+               {{"directory", directory.string()}, {"found", found}});
+}
+
+}  // namespace skerry::platform
