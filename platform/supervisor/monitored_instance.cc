@@ -552,7 +552,8 @@ ProcessStatus MonitoredInstance::status(bool with_lines) const {
 void MonitoredInstance::describe(ProcessStatus& status) const {
   const auto age = steady_now() - launched_at_;
   const bool is_launching = step_ != Step::kNotRunning && step_ != Step::kRunning;
-  const bool has_recovered = step_ == Step::kRunning && age >= kRecoveryTime;
+  // The earlier crashes of one that serves must not make its restart look failed.
+  const bool has_recovered = step_ == Step::kRunning && (age >= kRecoveryTime || is_outdated);
   const std::string obstacle = probe_ && !probe_->passed ? probe_->result : registry_trouble_;
   std::string cause = obstacle.empty() ? "" : ": " + obstacle;
   if (is_progressing()) cause = ": it is still working on its start; see its log";

@@ -153,6 +153,18 @@ class Faults(Supervised):
         self.assertEqual(self.wait_for("fine", state="ready")["instances"][0]["pid"], pid)
 
 
+class Recovery(Supervised):
+    SERVICES = [app("fine"), app("broken", restart_order="start_first")]
+    FILES = ["broken.crash"]
+    UNTIL = "running without"
+
+    def test_a_restart_succeeds_just_after_a_crash_loop_has_ended(self) -> None:
+        self.wait_for("broken", state="crash_loop")
+        (self.folder / "broken.crash").unlink()
+        self.wait_for("broken", ready=1)
+        self.assertRegex(self.ctl("restart", "broken"), r"\nbroken +ready +1/1 ")
+
+
 class Shutdown(Supervised):
     SCRIPT = "trap 'echo leaving; {}echo left; exit' TERM; echo armed; sleep 600 & wait"
     SERVICES = [{"name": "base", "command": SCRIPT.format(""), "health_check": "none"},
