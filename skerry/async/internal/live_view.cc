@@ -230,11 +230,12 @@ void write_live_tasks(SignalWriter& out, void (*before_each)()) noexcept {
   out.write("*** live tasks\n");
   int left = kMaxCrashTasks;
   for (std::size_t i = 0; i < runtime->all_worker_count(); ++i) {
-    const Worker& worker = runtime->worker(i);
-    for (const Fiber* next = worker.first_live(); next != nullptr && left > 0; --left) {
+    const Copy<Worker> worker(&runtime->worker(i));
+    if (!worker) continue;
+    for (const Fiber* next = worker->first_live(); next != nullptr && left > 0; --left) {
       const Copy<Fiber> fiber(next);
       if (!fiber) break;
-      const bool running = next == worker.fiber();
+      const bool running = next == worker->fiber();
       before_each();
       write_task(out, fiber, running, running ? nullptr : fiber->frame());
       next = fiber->next_live();
