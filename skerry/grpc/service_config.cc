@@ -9,6 +9,7 @@
 #include "grpc/service_config/service_config.pb.h"
 
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/grpc/internal/protobuf_versions.h"
 #include "skerry/grpc/json.h"
 
 namespace skerry::grpc {
@@ -76,7 +77,8 @@ Result<ServiceConfig> ServiceConfig::parse(std::string_view json) {
   wire::ServiceConfig document;
   google::protobuf::util::JsonParseOptions options;
   options.ignore_unknown_fields = true;
-  const auto status = google::protobuf::util::JsonStringToMessage({json.data(), json.size()}, &document, options);
+  const auto status =
+      google::protobuf::util::JsonStringToMessage(grpc::internal::protobuf_text(json), &document, options);
   if (!status.ok()) return fail(wrong({status.message().data(), status.message().size()}));
   ServiceConfig out;
   for (const wire::MethodConfig& config : document.method_config()) {

@@ -6,27 +6,26 @@
 #include <google/protobuf/arena.h>
 #include <google/protobuf/stubs/common.h>
 
+#include <string>
 #include <string_view>
 
 #if GOOGLE_PROTOBUF_VERSION < 4022000
 #include <google/protobuf/stubs/logging.h>
-#else
-#include <absl/strings/string_view.h>
 #endif
 
 namespace skerry::grpc::internal {
 
 #if GOOGLE_PROTOBUF_VERSION < 4022000
-using ProtobufText = google::protobuf::StringPiece;
 /// Keeps protobuf from logging malformed input to stderr.
 using ProtobufLogSilencer = google::protobuf::LogSilencer;
 #else
-using ProtobufText = absl::string_view;
 /// Abseil's log has only settings for the whole process, which belong to the program.
 struct [[maybe_unused]] ProtobufLogSilencer {};
 #endif
 
-inline ProtobufText protobuf_text(std::string_view text) { return {text.data(), text.size()}; }
+/// Input for protobuf's JSON parser. It is a copy, which has a byte after its end: version 3.21 throws if the input
+/// ends where one of the parser's own buffers begins, as it may with an allocator that packs its blocks.
+inline std::string protobuf_text(std::string_view text) { return std::string(text); }
 
 /// A message whose fields are in the arena too.
 template <class Message>
