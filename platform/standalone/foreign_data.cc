@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/standalone/foreign_data.h"
 
-#include <string>
-#include <vector>
+#include <algorithm>
 
 #include "skerry/async/blocking.h"
 #include "skerry/disk/posix_disk.h"
@@ -10,14 +9,14 @@
 
 namespace skerry::platform {
 
-Task<> warn_of_foreign_data(std::filesystem::path directory, std::string_view own_ending) {
+Task<> warn_of_foreign_data(std::filesystem::path directory, std::vector<std::string> own_endings) {
   // The server reports a directory that cannot be read.
   const Result<std::vector<std::string>> names =
       co_await blocking([directory] { return disk::PosixDisk().list(directory.string()); }).result();
   if (!names) co_return;
   std::string found;
   for (const std::string& name : *names) {
-    if (name.ends_with(own_ending)) co_return;
+    if (std::ranges::any_of(own_endings, [&](const std::string& ending) { return name.ends_with(ending); })) co_return;
     if (name != "lock" && name != "lost+found" && !name.starts_with('.')) found = name;
   }
   if (found.empty()) co_return;

@@ -2,14 +2,15 @@
 #pragma once
 
 #include <filesystem>
-#include <string_view>
+#include <string>
+#include <vector>
 
 #include "skerry/async/task.h"
 
 namespace skerry::platform {
 
-/// Warns if `directory` holds files, but none whose name ends in `own_ending`. The server then starts empty, which is
-/// seldom what its operator meant.
-Task<> warn_of_foreign_data(std::filesystem::path directory, std::string_view own_ending);
+/// Warns if `directory` holds files, but none whose name has one of `own_endings`. The server then starts empty, which
+/// is seldom what its operator meant.
+Task<> warn_of_foreign_data(std::filesystem::path directory, std::vector<std::string> own_endings);
 
 }  // namespace skerry::platform
