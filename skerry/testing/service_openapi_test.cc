@@ -4,6 +4,7 @@
 #include <boost/json/value.hpp>
 #include <gtest/gtest.h>
 
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/model.h"
 #include "skerry/http/upload.h"
 #include "skerry/testing/test_service.h"
@@ -65,6 +66,31 @@ TEST(ServiceOpenApi, describes_the_parameters_bodies_and_results_of_typed_handle
   EXPECT_EQ(at("/paths/~1search/post/requestBody/content/application~1x-www-form-urlencoded/schema"),
             R"({"$ref":"#/components/schemas/tree.NodeFilter"})");
   EXPECT_FALSE(at("/components/schemas/tree.NodeFilter").contains("additionalProperties"));
+}
+
+struct Contact {
+  std::optional<std::string> email, nick, code, note;
+  static constexpr auto kRules = rules(field(&Contact::email).email(), field(&Contact::nick).length(1, 9),
+                                       field(&Contact::code).pattern("[a-z]+"));
+};
+BOOST_DESCRIBE_STRUCT(Contact, (), (email, nick, code, note))
+
+TEST(ServiceOpenApi, says_which_blank_parameters_count_as_absent) {
+  for (const edition::Edition chosen : {edition::Edition::kNone, edition::kLatest}) {
+    const edition::Scoped scoped(chosen);
+    TestService contacts("contacts", [](Service& app) {
+      app.get("/contacts", [](http::FromQuery<Contact> query) -> Task<Contact> { co_return *query; });
+    });
+    const boost::json::value document = parse_json_value(contacts.get("/openapi.json").body.bytes()).value();
+    int absent = 0;
+    for (const boost::json::value& parameter : document.at_pointer("/paths/~1contacts/get/parameters").as_array()) {
+      const std::string name(parameter.at("name").as_string());
+      const bool is_absent = contacts.get("/contacts?" + name + "=").body.bytes() == "{}";
+      EXPECT_EQ(parameter.as_object().contains("allowEmptyValue"), is_absent) << name;
+      absent += is_absent ? 1 : 0;
+    }
+    EXPECT_EQ(absent, chosen == edition::kLatest ? 2 : 0);
+  }
 }
 
 TEST(ServiceOpenApi, strict_mode_names_a_misspelled_nested_field) {

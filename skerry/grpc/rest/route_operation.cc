@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::grpc {
@@ -58,6 +59,13 @@ std::string_view default_tag(std::string_view path) {
   return {};
 }
 
+/// Whether a blank value counts as absent although the field's rules, and so its schema, would refuse it.
+bool ignores_blank(const http::internal::FieldShape& field) {
+  return field.constraints != nullptr && field.shape().kind == http::internal::TypeShape::Kind::kOptional &&
+         (!field.constraints->format.empty() || field.constraints->min_length.value_or(0) > 0) &&
+         edition::has("http.common_parameters");
+}
+
 void describe_handler(boost::json::object& operation, const RouteSignature& signature, StructSchemas& structs) {
   using boost::json::object;
   if (!signature.tags.empty()) operation["tags"] = boost::json::array(signature.tags.begin(), signature.tags.end());
@@ -65,10 +73,10 @@ void describe_handler(boost::json::object& operation, const RouteSignature& sign
   if (!signature.description.empty()) operation["description"] = signature.description;
   if (signature.is_deprecated) operation["deprecated"] = true;
   for (const http::internal::FieldShape& field : signature.query) {
-    add_parameter_once(operation, {{"name", field.key},
-                                   {"in", "query"},
-                                   {"required", field.is_required},
-                                   {"schema", structs.of_parameter(field)}});
+    object parameter{
+        {"name", field.key}, {"in", "query"}, {"required", field.is_required}, {"schema", structs.of_parameter(field)}};
+    if (!field.is_required && ignores_blank(field)) parameter["allowEmptyValue"] = true;
+    add_parameter_once(operation, std::move(parameter));
   }
   for (const http::internal::FieldShape& field : signature.headers) {
     add_parameter_once(operation, {{"name", http::internal::header_name(field.key)},
