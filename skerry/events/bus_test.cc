@@ -342,7 +342,9 @@ TEST_F(BusTest, relays_the_run_of_a_key_while_a_handler_holds_the_only_worker) {
           });
           std::thread(watch_outbox).join();
         });
-        auto admin = co_await kafka::Admin::create({.connection = cluster_.connection()});
+        kafka::ConnectionOptions connection = cluster_.connection();
+        connection.properties = co_await kafka::load_properties();  // the login to secured brokers
+        auto admin = co_await kafka::Admin::create({.connection = connection});
         for (const kafka::Record& record : co_await admin->read_range({topic, 0}, 0, 1'000))
           stored.push_back(record.value->substr(2));  // after the field's tag and length
         EXPECT_EQ(stored, texts);
