@@ -36,6 +36,7 @@ Command = Sequence[str | Path]
 LIMIT_SECONDS = 60
 BETWEEN_LOOKS_SECONDS = 0.05
 SHOWN_CHARACTERS = 8000
+CRASH = re.compile(r": check failed: |\*\*\* fatal signal ")
 # The kernel gives the ports above these to outgoing connections and to whoever binds port 0.
 PORTS = range(20_000, 32_000)
 MAX_RESERVED_PORTS = 200
@@ -182,9 +183,13 @@ class Process(subprocess.Popen[bytes]):
             return self._text
 
     def report(self) -> str:
-        """The command, its state and the end of its output, for the message of a failure."""
+        """The command, its state and the end of its output, for the message of a failure. After a crash, the part
+        around the start of the crash report instead, because its list of tasks can be much longer."""
         state = "is running" if self.poll() is None else f"ended with {self.returncode}"
-        return f"`{' '.join(self.command)}` {state}; its output:\n{self.output()[-SHOWN_CHARACTERS:]}"
+        text = self.output()
+        if crash := CRASH.search(text):
+            text = text[:crash.start() + SHOWN_CHARACTERS * 3 // 4]
+        return f"`{' '.join(self.command)}` {state}; its output:\n{text[-SHOWN_CHARACTERS:]}"
 
     def assert_running(self) -> None:
         assert self.poll() is None, self.report()
