@@ -11,7 +11,8 @@ from collections.abc import Iterator
 
 def is_sanitized(program: str | pathlib.Path) -> bool:
     with open(program, "rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as content:
-        return content.find(b"__asan_init") >= 0 or content.find(b"__tsan_init") >= 0
+        # Not __asan_init, to which every build of the library has a weak reference.
+        return content.find(b"__asan_report_load") >= 0 or content.find(b"__tsan_init") >= 0
 
 
 def bytes_of(pid: int, measure: str) -> int:

@@ -14,6 +14,7 @@ import random
 import re
 import signal
 import sqlite3
+import subprocess
 import tempfile
 import threading
 import time
@@ -21,6 +22,7 @@ import unittest
 
 import books
 import growth
+import memory
 import on_events
 import running
 from console import ctl, export_calls
@@ -228,6 +230,12 @@ class Growth(unittest.TestCase):
         samples = [{"descriptors of order": 20 + number, "threads of order": 7} for number in range(30)]
         (found,) = growth.growing(samples)
         self.assertIn("descriptors of order keeps growing: 20 21 22", found)
+
+    def test_memory_is_measured_unless_a_sanitizer_answers(self):
+        program = running.EndToEnd.binaries / "skerry"
+        asked = subprocess.run([program, "--version"], env={"ASAN_OPTIONS": "help=1", "TSAN_OPTIONS": "help=1"},
+                               capture_output=True, text=True, check=True)
+        self.assertEqual(memory.is_sanitized(program), "Sanitizer" in asked.stderr)
 
     def test_noise_and_a_cache_that_fills_once_are_no_leak(self):
         self.assertFalse(growth.keeps_growing([50, 90, 48, 55, 47, 95, 52, 49, 99], 8))
