@@ -231,6 +231,22 @@ auto ask_leader(std::shared_ptr<AdminCore> core, Query query, std::optional<Topi
   }
 }
 
+constexpr std::chrono::milliseconds kCoordinatorRetryDelay{500};
+
+// Repeats a query about a group while its coordinator is moving, as during a rolling restart.
+template <class Query>
+auto ask_coordinator(std::shared_ptr<AdminCore> core, Query query) -> decltype(query()) {
+  const auto deadline = steady_now() + core->timeout();
+  for (;;) {
+    auto answer = co_await query().result();
+    if (answer || answer.error().detail("kafka_error") != rd_kafka_err2name(RD_KAFKA_RESP_ERR_NOT_COORDINATOR))
+      co_return co_await std::move(answer);
+    co_await AdminCore::forget_coordinators(core);
+    if (steady_now() + kCoordinatorRetryDelay >= deadline) co_return co_await std::move(answer);
+    co_await sleep(kCoordinatorRetryDelay);
+  }
+}
+
 }  // namespace
 
 Result<TopicSpec> configure_topic(TopicSpec spec, const Properties& properties, std::string_view prefix) {
@@ -381,16 +397,18 @@ Task<std::vector<std::string>> Admin::group_clients(std::string group, std::chro
 Task<GroupDescription> Admin::describe_group(std::string group) {
   if (auto* model = core_->model()) co_return co_await model->describe_group(std::move(group));
   const std::string what = fmt::format("describe group {}", group);
-  EventPtr event = co_await AdminCore::ask(
-      core_, RD_KAFKA_ADMIN_OP_DESCRIBECONSUMERGROUPS, what, [&group](const AdminCore::Request& request) {
-        const char* name = group.c_str();
-        rd_kafka_DescribeConsumerGroups(request.client, &name, 1, request.options, request.queue);
-      });
-  std::size_t count = 0;
-  const auto* result = rd_kafka_event_DescribeConsumerGroups_result(event.get());
-  const auto* const* groups = rd_kafka_DescribeConsumerGroups_result_groups(result, &count);
-  if (count == 0) co_return Error::internal("{}: the broker's response is empty", what);
-  co_return co_await to_group_description(groups[0], what);
+  co_return co_await ask_coordinator(core_, [&]() -> Task<GroupDescription> {
+    EventPtr event = co_await AdminCore::ask(
+        core_, RD_KAFKA_ADMIN_OP_DESCRIBECONSUMERGROUPS, what, [&group](const AdminCore::Request& request) {
+          const char* name = group.c_str();
+          rd_kafka_DescribeConsumerGroups(request.client, &name, 1, request.options, request.queue);
+        });
+    std::size_t count = 0;
+    const auto* result = rd_kafka_event_DescribeConsumerGroups_result(event.get());
+    const auto* const* groups = rd_kafka_DescribeConsumerGroups_result_groups(result, &count);
+    if (count == 0) co_return Error::internal("{}: the broker's response is empty", what);
+    co_return co_await to_group_description(groups[0], what);
+  });
 }
 
 Task<std::vector<PartitionOffset>> Admin::committed(std::string group) {
@@ -405,15 +423,18 @@ Task<std::vector<PartitionOffset>> Admin::committed(std::string group) {
     }
   }
   if (partitions.empty()) co_return std::vector<PartitionOffset>();
-  EventPtr event = co_await AdminCore::ask(
-      core_, RD_KAFKA_ADMIN_OP_LISTCONSUMERGROUPOFFSETS, what, [&](const AdminCore::Request& request) {
-        auto* offsets = rd_kafka_ListConsumerGroupOffsets_new(group.c_str(), internal::to_list(partitions).get());
-        rd_kafka_ListConsumerGroupOffsets(request.client, &offsets, 1, request.options, request.queue);
-        rd_kafka_ListConsumerGroupOffsets_destroy(offsets);
-      });
-  std::size_t count = 0;
-  const auto* result = rd_kafka_event_ListConsumerGroupOffsets_result(event.get());
-  co_return co_await group_offsets(rd_kafka_ListConsumerGroupOffsets_result_groups(result, &count), count, what);
+  co_await AdminCore::need_group(core_, group);
+  co_return co_await ask_coordinator(core_, [&]() -> Task<std::vector<PartitionOffset>> {
+    EventPtr event = co_await AdminCore::ask(
+        core_, RD_KAFKA_ADMIN_OP_LISTCONSUMERGROUPOFFSETS, what, [&](const AdminCore::Request& request) {
+          auto* offsets = rd_kafka_ListConsumerGroupOffsets_new(group.c_str(), internal::to_list(partitions).get());
+          rd_kafka_ListConsumerGroupOffsets(request.client, &offsets, 1, request.options, request.queue);
+          rd_kafka_ListConsumerGroupOffsets_destroy(offsets);
+        });
+    std::size_t count = 0;
+    const auto* result = rd_kafka_event_ListConsumerGroupOffsets_result(event.get());
+    co_return co_await group_offsets(rd_kafka_ListConsumerGroupOffsets_result_groups(result, &count), count, what);
+  });
 }
 
 Task<> Admin::set_committed(std::string group, std::vector<PartitionOffset> offsets) {

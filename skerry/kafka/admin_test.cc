@@ -155,6 +155,24 @@ TEST_F(AdminTest, finds_offset_by_timestamp) {
   });
 }
 
+TEST(AdminFaults, reads_the_offsets_of_a_group_whose_coordinator_has_moved) {
+  testing::Cluster cluster(testing::Cluster::Kind::kMock);
+  const std::string topic = cluster.new_topic("moved", 1);
+  run([&]() -> Task<> {
+    auto consumer = co_await Consumer::create(member_of(cluster, "group", topic));
+    co_await next_event<Assigned>(consumer);
+    const std::vector<PartitionOffset> offsets{{{topic, 0}, 3}};
+    co_await consumer->commit(offsets);
+    auto admin = co_await Admin::create({.connection = cluster.connection()});
+    for (const std::string group : {"group", "other", "group"}) {
+      // The consumer's own request for its offsets may take the first.
+      cluster.fail_next(testing::Api::kOffsetFetch, {testing::Fault::kNotCoordinator, testing::Fault::kNotCoordinator});
+      const std::vector<PartitionOffset> committed = co_await admin->committed(group);
+      EXPECT_EQ(committed, group == "group" ? offsets : std::vector<PartitionOffset>());
+    }
+  });
+}
+
 TEST_F(AdminTest, inspects_resets_and_deletes_groups_if_supported) {
   const std::string topic = cluster_.new_topic("groups", 2);
   const std::string group = testing::Cluster::unique("group");

@@ -45,15 +45,52 @@ Task<> AdminCore::start(std::shared_ptr<AdminCore> self) {
 }
 
 Task<> AdminCore::renew(std::shared_ptr<AdminCore> self) {
-  co_await blocking([self]() -> Result<> {
-    auto made =
-        Instance::make(Instance::Kind::kProducer, settings_of(self->options_), 0, self->doorbell_, self->watch_);
+  const Mutex::Guard guard = co_await self->renewing_.lock();
+  co_await make_successor(self, self->group_);
+}
+
+Task<> AdminCore::need_group(std::shared_ptr<AdminCore> self, std::string group) {
+  {
+    const Mutex::Guard guard = co_await self->renewing_.lock();
+    // To librdkafka, an empty name means no group.
+    if (self->group_.empty()) co_await make_successor(self, group.empty() ? "skerry" : std::move(group));
+  }
+  co_await until_renewed(self);
+}
+
+Task<> AdminCore::forget_coordinators(std::shared_ptr<AdminCore> self) {
+  co_await renew(self);
+  co_await until_renewed(self);
+}
+
+Task<> AdminCore::make_successor(std::shared_ptr<AdminCore> self, std::string group) {
+  co_await blocking([self, group]() -> Result<> {
+    Settings settings = settings_of(self->options_);
+    if (!group.empty()) {
+      settings.fix("group.id", group);
+      settings.fix("enable.auto.commit", "false");
+    }
+    const auto kind = group.empty() ? Instance::Kind::kProducer : Instance::Kind::kConsumer;
+    auto made = Instance::make(kind, settings, 0, self->doorbell_, self->watch_);
     if (!made) return fail(std::move(made));
+    (*made)->skip_goodbye();
     std::lock_guard lock(self->mutex_);
     if (!self->closing_) self->successor_.swap(*made);
     self->doorbell_->ring();
     return {};
   });
+  self->group_ = std::move(group);
+}
+
+Task<> AdminCore::until_renewed(std::shared_ptr<AdminCore> self) {
+  for (;;) {
+    {
+      std::lock_guard lock(self->mutex_);
+      if (self->closing_ || !self->successor_) co_return;
+      self->renewed_.reset();
+    }
+    co_await self->renewed_.wait();
+  }
 }
 
 std::shared_ptr<Instance> AdminCore::advance_renewal() {
@@ -61,6 +98,7 @@ std::shared_ptr<Instance> AdminCore::advance_renewal() {
   if (successor_ && !predecessor_) {
     predecessor_ = std::exchange(instance_, std::exchange(successor_, nullptr));
     open_in_predecessor_ = open_;
+    renewed_.set();
     doorbell_->ring();
   }
   return open_in_predecessor_.empty() ? std::exchange(predecessor_, nullptr) : nullptr;
@@ -96,6 +134,7 @@ Task<> AdminCore::end(std::shared_ptr<AdminCore> self) {
     std::lock_guard lock(self->mutex_);
     self->closing_ = true;
     last = std::exchange(self->instance_, nullptr);
+    self->renewed_.set();
   }
   co_await drop(std::move(last)).result();
   if (self->successor_) co_await drop(std::move(self->successor_)).result();

@@ -32,6 +32,13 @@ class AdminCore : public WithModel<ModelAdmin> {
   std::chrono::milliseconds timeout() const;
   ConnectionState connection() const { return watch_->state(); }
 
+  /// Must precede ListConsumerGroupOffsets. When a group's coordinator has moved, librdkafka tells the client's own
+  /// group, and crashes if there is none (librdkafka#5040). So the client becomes a consumer of the first group that it
+  /// is asked about, which it is likely to have the permission for. It never joins that group.
+  static Task<> need_group(std::shared_ptr<AdminCore> self, std::string group);
+  /// Replaces the instance, because librdkafka keeps asking a former coordinator for as long as that broker is up.
+  static Task<> forget_coordinators(std::shared_ptr<AdminCore> self);
+
   /// One librdkafka Admin API call, which must use these options and this response queue.
   struct Request {
     rd_kafka_s* client;
@@ -66,6 +73,9 @@ class AdminCore : public WithModel<ModelAdmin> {
   static Task<> end(std::shared_ptr<AdminCore> self);
   /// Prepares an instance with the current credentials.
   static Task<> renew(std::shared_ptr<AdminCore> self);
+  /// The caller holds `renewing_`.
+  static Task<> make_successor(std::shared_ptr<AdminCore> self, std::string group);
+  static Task<> until_renewed(std::shared_ptr<AdminCore> self);
   /// Sends new calls to the successor, if there is one. Returns the previous instance once no call waits for it.
   std::shared_ptr<Instance> advance_renewal();
   Result<std::shared_ptr<Instance>> instance() const;
@@ -77,6 +87,10 @@ class AdminCore : public WithModel<ModelAdmin> {
   const std::shared_ptr<Doorbell> doorbell_ = std::make_shared<Doorbell>();
   const std::shared_ptr<ConnectionWatch> watch_ = std::make_shared<ConnectionWatch>();
 
+  Mutex renewing_;
+  /// Of the newest instance. Guarded by `renewing_`.
+  std::string group_;
+
   mutable std::mutex mutex_;
   std::shared_ptr<Instance> instance_;
   std::shared_ptr<Instance> successor_;
@@ -84,6 +98,7 @@ class AdminCore : public WithModel<ModelAdmin> {
   std::set<std::shared_ptr<Answer>> open_;
   std::set<std::shared_ptr<Answer>> open_in_predecessor_;
   bool closing_ = false;
+  Event renewed_;
   Event closed_;
 };
 
