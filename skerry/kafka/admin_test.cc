@@ -173,6 +173,25 @@ TEST(AdminFaults, reads_the_offsets_of_a_group_whose_coordinator_has_moved) {
   });
 }
 
+TEST(AdminFaults, survives_the_return_of_a_coordinator_after_requests_have_timed_out) {
+  testing::Cluster cluster(testing::Cluster::Kind::kMock);
+  const std::vector<PartitionOffset> offsets{{{cluster.new_topic("outage", 1), 0}, 3}};
+  run([&]() -> Task<> {
+    auto admin = co_await Admin::create({.connection = cluster.connection(), .timeout = 300ms});
+    cluster.take_down();
+    for (int i = 0; i < 3; ++i) {
+      const Code code = co_await code_of(admin->set_committed("group", offsets));
+      EXPECT_EQ(code, Code::kDeadlineExceeded);
+    }
+    cluster.bring_up();
+    co_await skerry::testing::eventually([&]() -> Task<bool> {
+      const Result<> set = co_await admin->set_committed("group", offsets).result();
+      const auto committed = co_await admin->committed("group").result();
+      co_return set&& committed && *committed == offsets;
+    });
+  });
+}
+
 TEST_F(AdminTest, inspects_resets_and_deletes_groups_if_supported) {
   const std::string topic = cluster_.new_topic("groups", 2);
   const std::string group = testing::Cluster::unique("group");

@@ -4,10 +4,11 @@
 // calls.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 
 #include "skerry/async/blocking.h"
 #include "skerry/kafka/admin.h"
@@ -67,6 +68,13 @@ class AdminCore : public WithModel<ModelAdmin> {
 
  private:
   using Answer = Pending<EventPtr>;
+  struct Call {
+    std::shared_ptr<Answer> answer;
+    std::string what;
+    const Instance* instance;
+    /// Only for the calls that librdkafka does not time out.
+    std::chrono::steady_clock::time_point deadline;
+  };
 
   static Task<> serve(std::shared_ptr<AdminCore> self);
   static Task<> serve_until_closed(std::shared_ptr<AdminCore> self);
@@ -79,8 +87,11 @@ class AdminCore : public WithModel<ModelAdmin> {
   /// Sends new calls to the successor, if there is one. Returns the previous instance once no call waits for it.
   std::shared_ptr<Instance> advance_renewal();
   Result<std::shared_ptr<Instance>> instance() const;
-  Result<> begin(int operation, const Ask& ask, const std::shared_ptr<Answer>& answer);
+  Result<> begin(int operation, std::string what, const Ask& ask, const std::shared_ptr<Answer>& answer);
   void take_answer(EventPtr event);
+  /// Fails the overdue calls. True if the current instance still has one of their requests, and so must be replaced.
+  bool expire_calls();
+  std::chrono::nanoseconds time_to_next_deadline() const;
   bool is_closing() const;
 
   const AdminOptions options_;
@@ -95,8 +106,9 @@ class AdminCore : public WithModel<ModelAdmin> {
   std::shared_ptr<Instance> instance_;
   std::shared_ptr<Instance> successor_;
   std::shared_ptr<Instance> predecessor_;
-  std::set<std::shared_ptr<Answer>> open_;
-  std::set<std::shared_ptr<Answer>> open_in_predecessor_;
+  /// By the number that librdkafka returns with the response.
+  std::map<std::uintptr_t, Call> open_;
+  std::uintptr_t last_call_ = 0;
   bool closing_ = false;
   Event renewed_;
   Event closed_;
