@@ -233,18 +233,36 @@ auto ask_leader(std::shared_ptr<AdminCore> core, Query query, std::optional<Topi
 
 constexpr std::chrono::milliseconds kCoordinatorRetryDelay{500};
 
-// Repeats a query about a group while its coordinator is moving, as during a rolling restart.
-template <class Query>
-auto ask_coordinator(std::shared_ptr<AdminCore> core, Query query) -> decltype(query()) {
+// Sends a request about a group, and returns what `read` makes of the response. Repeats both while the group's
+// coordinator is moving, as during a rolling restart.
+template <class Read>
+auto ask_coordinator(std::shared_ptr<AdminCore> core, int operation, std::string what, AdminCore::Ask ask, Read read)
+    -> Task<typename std::invoke_result_t<Read&, rd_kafka_event_t*>::value_type> {
+  const auto attempt = [&]() -> Task<typename std::invoke_result_t<Read&, rd_kafka_event_t*>::value_type> {
+    const EventPtr event = co_await AdminCore::ask(core, operation, what, ask);
+    co_return co_await read(event.get());
+  };
   const auto deadline = steady_now() + core->timeout();
   for (;;) {
-    auto answer = co_await query().result();
+    auto answer = co_await attempt().result();
     if (answer || answer.error().detail("kafka_error") != rd_kafka_err2name(RD_KAFKA_RESP_ERR_NOT_COORDINATOR))
       co_return co_await std::move(answer);
     co_await AdminCore::forget_coordinators(core);
     if (steady_now() + kCoordinatorRetryDelay >= deadline) co_return co_await std::move(answer);
     co_await sleep(kCoordinatorRetryDelay);
   }
+}
+
+// For the requests whose response is a list of group results, which `groups_of` extracts.
+Task<std::vector<PartitionOffset>> ask_for_offsets(std::shared_ptr<AdminCore> core, int operation, std::string what,
+                                                   AdminCore::Ask ask,
+                                                   const rd_kafka_group_result_t** (*groups_of)(const rd_kafka_event_t*,
+                                                                                                std::size_t*)) {
+  return ask_coordinator(std::move(core), operation, what, std::move(ask), [what, groups_of](rd_kafka_event_t* event) {
+    std::size_t count = 0;
+    const rd_kafka_group_result_t** groups = groups_of(event, &count);
+    return group_offsets(groups, count, what);
+  });
 }
 
 }  // namespace
@@ -397,18 +415,18 @@ Task<std::vector<std::string>> Admin::group_clients(std::string group, std::chro
 Task<GroupDescription> Admin::describe_group(std::string group) {
   if (auto* model = core_->model()) co_return co_await model->describe_group(std::move(group));
   const std::string what = fmt::format("describe group {}", group);
-  co_return co_await ask_coordinator(core_, [&]() -> Task<GroupDescription> {
-    EventPtr event = co_await AdminCore::ask(
-        core_, RD_KAFKA_ADMIN_OP_DESCRIBECONSUMERGROUPS, what, [&group](const AdminCore::Request& request) {
-          const char* name = group.c_str();
-          rd_kafka_DescribeConsumerGroups(request.client, &name, 1, request.options, request.queue);
-        });
+  const auto ask = [&group](const AdminCore::Request& request) {
+    const char* name = group.c_str();
+    rd_kafka_DescribeConsumerGroups(request.client, &name, 1, request.options, request.queue);
+  };
+  const auto read = [&what](rd_kafka_event_t* event) -> Result<GroupDescription> {
     std::size_t count = 0;
-    const auto* result = rd_kafka_event_DescribeConsumerGroups_result(event.get());
+    const auto* result = rd_kafka_event_DescribeConsumerGroups_result(event);
     const auto* const* groups = rd_kafka_DescribeConsumerGroups_result_groups(result, &count);
-    if (count == 0) co_return Error::internal("{}: the broker's response is empty", what);
-    co_return co_await to_group_description(groups[0], what);
-  });
+    if (count == 0) return fail(Error::internal("{}: the broker's response is empty", what));
+    return to_group_description(groups[0], what);
+  };
+  co_return co_await ask_coordinator(core_, RD_KAFKA_ADMIN_OP_DESCRIBECONSUMERGROUPS, what, ask, read);
 }
 
 Task<std::vector<PartitionOffset>> Admin::committed(std::string group) {
@@ -424,33 +442,27 @@ Task<std::vector<PartitionOffset>> Admin::committed(std::string group) {
   }
   if (partitions.empty()) co_return std::vector<PartitionOffset>();
   co_await AdminCore::need_group(core_, group);
-  co_return co_await ask_coordinator(core_, [&]() -> Task<std::vector<PartitionOffset>> {
-    EventPtr event = co_await AdminCore::ask(
-        core_, RD_KAFKA_ADMIN_OP_LISTCONSUMERGROUPOFFSETS, what, [&](const AdminCore::Request& request) {
-          auto* offsets = rd_kafka_ListConsumerGroupOffsets_new(group.c_str(), internal::to_list(partitions).get());
-          rd_kafka_ListConsumerGroupOffsets(request.client, &offsets, 1, request.options, request.queue);
-          rd_kafka_ListConsumerGroupOffsets_destroy(offsets);
-        });
-    std::size_t count = 0;
-    const auto* result = rd_kafka_event_ListConsumerGroupOffsets_result(event.get());
-    co_return co_await group_offsets(rd_kafka_ListConsumerGroupOffsets_result_groups(result, &count), count, what);
-  });
+  const auto ask = [&](const AdminCore::Request& request) {
+    auto* offsets = rd_kafka_ListConsumerGroupOffsets_new(group.c_str(), internal::to_list(partitions).get());
+    rd_kafka_ListConsumerGroupOffsets(request.client, &offsets, 1, request.options, request.queue);
+    rd_kafka_ListConsumerGroupOffsets_destroy(offsets);
+  };
+  co_return co_await ask_for_offsets(core_, RD_KAFKA_ADMIN_OP_LISTCONSUMERGROUPOFFSETS, what, ask,
+                                     rd_kafka_ListConsumerGroupOffsets_result_groups);
 }
 
 Task<> Admin::set_committed(std::string group, std::vector<PartitionOffset> offsets) {
   if (auto* model = core_->model()) co_return co_await model->set_committed(std::move(group), std::move(offsets));
   if (offsets.empty()) co_return;
   const std::string what = fmt::format("set the offsets of group {}", group);
-  EventPtr event = co_await AdminCore::ask(
-      core_, RD_KAFKA_ADMIN_OP_ALTERCONSUMERGROUPOFFSETS, what, [&](const AdminCore::Request& request) {
-        auto* change = rd_kafka_AlterConsumerGroupOffsets_new(group.c_str(), internal::to_list(offsets).get());
-        rd_kafka_AlterConsumerGroupOffsets(request.client, &change, 1, request.options, request.queue);
-        rd_kafka_AlterConsumerGroupOffsets_destroy(change);
-      });
-  std::size_t count = 0;
-  const auto* result = rd_kafka_event_AlterConsumerGroupOffsets_result(event.get());
-  const rd_kafka_group_result_t** groups = rd_kafka_AlterConsumerGroupOffsets_result_groups(result, &count);
-  auto changed = group_offsets(groups, count, what);
+  const auto ask = [&](const AdminCore::Request& request) {
+    auto* change = rd_kafka_AlterConsumerGroupOffsets_new(group.c_str(), internal::to_list(offsets).get());
+    rd_kafka_AlterConsumerGroupOffsets(request.client, &change, 1, request.options, request.queue);
+    rd_kafka_AlterConsumerGroupOffsets_destroy(change);
+  };
+  auto changed = co_await ask_for_offsets(core_, RD_KAFKA_ADMIN_OP_ALTERCONSUMERGROUPOFFSETS, what, ask,
+                                          rd_kafka_AlterConsumerGroupOffsets_result_groups)
+                     .result();
   // A broker answers as it would to a member that has been replaced.
   if (!changed && changed.error().code() == Code::kAborted)
     co_await Error::failed_precondition("{}: it has members; stop them first", what).caused_by(changed.error());
@@ -459,15 +471,12 @@ Task<> Admin::set_committed(std::string group, std::vector<PartitionOffset> offs
 
 Task<> Admin::delete_group(std::string group) {
   const std::string what = fmt::format("delete group {}", group);
-  EventPtr event =
-      co_await AdminCore::ask(core_, RD_KAFKA_ADMIN_OP_DELETEGROUPS, what, [group](const AdminCore::Request& request) {
-        auto* name = rd_kafka_DeleteGroup_new(group.c_str());
-        rd_kafka_DeleteGroups(request.client, &name, 1, request.options, request.queue);
-        rd_kafka_DeleteGroup_destroy(name);
-      });
-  std::size_t count = 0;
-  const auto* result = rd_kafka_event_DeleteGroups_result(event.get());
-  co_await group_offsets(rd_kafka_DeleteGroups_result_groups(result, &count), count, what);
+  const auto ask = [&group](const AdminCore::Request& request) {
+    auto* name = rd_kafka_DeleteGroup_new(group.c_str());
+    rd_kafka_DeleteGroups(request.client, &name, 1, request.options, request.queue);
+    rd_kafka_DeleteGroup_destroy(name);
+  };
+  co_await ask_for_offsets(core_, RD_KAFKA_ADMIN_OP_DELETEGROUPS, what, ask, rd_kafka_DeleteGroups_result_groups);
 }
 
 Task<std::vector<Record>> Admin::read_range(TopicPartition partition, std::int64_t from, std::int64_t to,

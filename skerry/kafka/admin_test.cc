@@ -173,6 +173,21 @@ TEST(AdminFaults, reads_the_offsets_of_a_group_whose_coordinator_has_moved) {
   });
 }
 
+TEST(AdminFaults, sets_the_offsets_of_a_group_whose_coordinator_has_moved) {
+  testing::Cluster cluster(testing::Cluster::Kind::kMock);
+  const std::vector<PartitionOffset> offsets{{{cluster.new_topic("moved", 1), 0}, 3}};
+  run([&]() -> Task<> {
+    // As in a file of properties that other tools use too.
+    ConnectionOptions connection = cluster.connection();
+    connection.properties = {{"group.id", "tool"}, {"enable.auto.commit", "true"}};
+    auto admin = co_await Admin::create({.connection = connection});
+    cluster.fail_next(testing::Api::kOffsetCommit, {testing::Fault::kNotCoordinator});
+    co_await admin->set_committed("group", offsets);
+    const std::vector<PartitionOffset> committed = co_await admin->committed("group");
+    EXPECT_EQ(committed, offsets);
+  });
+}
+
 TEST(AdminFaults, survives_the_return_of_a_coordinator_after_requests_have_timed_out) {
   testing::Cluster cluster(testing::Cluster::Kind::kMock);
   const std::vector<PartitionOffset> offsets{{{cluster.new_topic("outage", 1), 0}, 3}};
@@ -185,9 +200,9 @@ TEST(AdminFaults, survives_the_return_of_a_coordinator_after_requests_have_timed
     }
     cluster.bring_up();
     co_await skerry::testing::eventually([&]() -> Task<bool> {
-      const Result<> set = co_await admin->set_committed("group", offsets).result();
+      const Result<> stored = co_await admin->set_committed("group", offsets).result();
       const auto committed = co_await admin->committed("group").result();
-      co_return set&& committed && *committed == offsets;
+      co_return stored.has_value() && committed && *committed == offsets;
     });
   });
 }

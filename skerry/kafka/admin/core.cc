@@ -80,14 +80,11 @@ Task<> AdminCore::forget_coordinators(std::shared_ptr<AdminCore> self) {
 Task<> AdminCore::make_successor(std::shared_ptr<AdminCore> self, std::string group) {
   co_await blocking([self, group]() -> Result<> {
     Settings settings = settings_of(self->options_);
-    if (!group.empty()) {
-      settings.fix("group.id", group);
-      settings.fix("enable.auto.commit", "false");
-    }
+    if (!group.empty()) settings.set("group.id", group);
     const auto kind = group.empty() ? Instance::Kind::kProducer : Instance::Kind::kConsumer;
     auto made = Instance::make(kind, settings, 0, self->doorbell_, self->watch_);
     if (!made) return fail(std::move(made));
-    (*made)->skip_goodbye();
+    (*made)->skip_goodbye();  // it never joins
     std::lock_guard lock(self->mutex_);
     if (!self->closing_) self->successor_.swap(*made);
     self->doorbell_->ring();
