@@ -253,11 +253,12 @@ auto ask_coordinator(std::shared_ptr<AdminCore> core, int operation, std::string
   }
 }
 
-// For the requests whose response is a list of group results, which `groups_of` extracts.
-Task<std::vector<PartitionOffset>> ask_for_offsets(std::shared_ptr<AdminCore> core, int operation, std::string what,
-                                                   AdminCore::Ask ask,
-                                                   const rd_kafka_group_result_t** (*groups_of)(const rd_kafka_event_t*,
-                                                                                                std::size_t*)) {
+using GroupResultsOf = const rd_kafka_group_result_t** (*)(const rd_kafka_event_t*, std::size_t*);
+
+// For the requests whose response is a list of group results.
+Task<std::vector<PartitionOffset>> ask_for_offsets(std::shared_ptr<AdminCore> core, int operation,
+                                                   const std::string& what, AdminCore::Ask ask,
+                                                   GroupResultsOf groups_of) {
   return ask_coordinator(std::move(core), operation, what, std::move(ask), [what, groups_of](rd_kafka_event_t* event) {
     std::size_t count = 0;
     const rd_kafka_group_result_t** groups = groups_of(event, &count);
