@@ -238,13 +238,10 @@ constexpr std::chrono::milliseconds kCoordinatorRetryDelay{500};
 template <class Read>
 auto ask_coordinator(std::shared_ptr<AdminCore> core, int operation, std::string what, AdminCore::Ask ask, Read read)
     -> Task<typename std::invoke_result_t<Read&, rd_kafka_event_t*>::value_type> {
-  const auto attempt = [&]() -> Task<typename std::invoke_result_t<Read&, rd_kafka_event_t*>::value_type> {
-    const EventPtr event = co_await AdminCore::ask(core, operation, what, ask);
-    co_return co_await read(event.get());
-  };
   const auto deadline = steady_now() + core->timeout();
   for (;;) {
-    auto answer = co_await attempt().result();
+    Result<EventPtr> event = co_await AdminCore::ask(core, operation, what, ask).result();
+    std::invoke_result_t<Read&, rd_kafka_event_t*> answer = event ? read(event->get()) : fail(std::move(event));
     if (answer || answer.error().detail("kafka_error") != rd_kafka_err2name(RD_KAFKA_RESP_ERR_NOT_COORDINATOR))
       co_return co_await std::move(answer);
     co_await AdminCore::forget_coordinators(core);
