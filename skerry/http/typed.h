@@ -417,6 +417,9 @@ template <class T>
 Result<T> parse_query(const Request& request) {
   Result<Query> query = Query::parse(request.query());
   if (!query) return fail(std::move(query));
+  static constexpr auto kFields = internal::parameter_fields<T>();
+  if (Result<> checked = internal::check_single_values(query->parameters(), kFields); !checked)
+    return fail(std::move(checked));
   return internal::parse_parameters<T>(query->parameters());
 }
 

@@ -217,6 +217,18 @@ TEST(Typed, the_edition_reads_parameters_as_common_clients_send_them) {
   EXPECT_EQ(send_request(routes, "GET", "/?news=2").status, 400);
 }
 
+TEST(Typed, the_edition_refuses_different_values_for_one_member_of_a_query) {
+  Routes routes;
+  routes.get("/", [](FromQuery<Signup> query) -> Task<Signup> { co_return *query; });
+  EXPECT_EQ(send_request(routes, "GET", "/?note=a&note=b").body.bytes(), R"({"v":[],"note":"a"})");
+  const edition::Scoped edition;
+  const Response refused = send_request(routes, "GET", "/?note=a&v=1&note=b");
+  EXPECT_EQ(refused.status, 400);
+  EXPECT_TRUE(refused.body.bytes().contains("note: expected one value")) << refused.body.bytes();
+  EXPECT_EQ(send_request(routes, "GET", "/?note=a&note=a&v=1&v=2&other=1&other=2").body.bytes(),
+            R"({"v":[1,2],"note":"a"})");
+}
+
 TEST(Typed, the_edition_redirects_a_path_that_differs_in_its_final_slash) {
   Routes routes;
   routes.post("/shop/items/", []() -> Task<> { co_return; });

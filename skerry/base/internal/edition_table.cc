@@ -88,6 +88,8 @@ constexpr Change kChanges[] = {
     {k2027, kService, "http.common_parameters",
      "A list parameter is also read from `NAME[]`, and a `bool` from 1, 0, on, off, yes and no, in any case. A blank "
      "optional string is absent if its rules ask for a format or a length."},
+    {k2027, kService, "http.single_parameters",
+     "A query that has different values for a member that is not a list gets 400, instead of the first value."},
     {k2027, kService, "http.trailing_slash",
      "A path that only lacks or adds the final slash of a route is redirected to that route, instead of getting 404."},
     {k2027, kService, "http.finish_writes",

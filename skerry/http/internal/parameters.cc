@@ -64,6 +64,20 @@ Result<> write_field(const Parameters& parameters, const ParameterField& field, 
 
 }  // namespace
 
+Result<> check_single_values(const Parameters& query, std::span<const ParameterField> fields) {
+  if (query.size() < 2 || !edition::has("http.single_parameters")) return {};
+  for (const ParameterField& field : fields) {
+    if (field.is_list) continue;
+    const std::string* first = nullptr;
+    for (const auto& [name, text] : query) {
+      if (name != field.name) continue;
+      if (first == nullptr) first = &text;
+      if (text != *first) return fail(invalid_field(field.name, "expected one value, but got several"));
+    }
+  }
+  return {};
+}
+
 Result<> read_parameters(const Parameters& parameters, std::span<const ParameterField> fields,
                          skerry::internal::JsonVisitor read) {
   JsonWriter object;

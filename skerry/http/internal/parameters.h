@@ -80,13 +80,16 @@ constexpr ParameterField parameter_field(std::string_view name) {
   }
 }
 
+constexpr bool wants_content(const skerry::internal::Constraints& limits) {
+  return !limits.format.empty() || limits.min_length.value_or(0) > 0;
+}
+
 template <class T, class D>
 constexpr ParameterField member_parameter() {
   namespace mapping = skerry::internal;
   ParameterField field = parameter_field<mapping::MemberType<T, D>>(mapping::kJsonKey<T, D>);
   if constexpr (mapping::HasRule<T, D> && std::is_same_v<mapping::MemberType<T, D>, std::optional<std::string>>) {
-    const mapping::Constraints& limits = mapping::kRuleOf<T, D>.constraints;
-    field.wants_content = !limits.format.empty() || limits.min_length.value_or(0) > 0;
+    field.wants_content = wants_content(mapping::kRuleOf<T, D>.constraints);
   }
   return field;
 }
@@ -99,6 +102,10 @@ constexpr auto parameter_fields() {
     return std::array<ParameterField, sizeof...(D)>{member_parameter<T, D>()...};
   }(skerry::internal::JsonMembers<T>{});
 }
+
+/// In the edition, fails if a field that is not a list has different values. Forms are exempt, since a checkbox is
+/// often sent together with a hidden field of its name.
+Result<> check_single_values(const Parameters& query, std::span<const ParameterField> fields);
 
 Result<> read_parameters(const Parameters& parameters, std::span<const ParameterField> fields,
                          skerry::internal::JsonVisitor read);
