@@ -92,6 +92,13 @@ struct SharedReads::Convoy {
     }
   }
 
+  // For the spans of reads that get no connection.
+  void expect_server_of(const Connector& connector) {
+    const DatabaseWait wait = connector.connection_wait();
+    host = wait.host;
+    port = wait.port;
+  }
+
   bool has_waiters_behind_running() const {
     return std::ranges::any_of(
         reads, [this](const Read& read) { return &read != running && !read.answered.is_set() && !read.is_abandoned; });
@@ -292,6 +299,7 @@ Task<> SharedReads::run(std::shared_ptr<SharedReads> self, std::shared_ptr<Convo
 
 // The reads that have no answer when it succeeds were not sent.
 Task<> SharedReads::travel(Convoy* convoy) {
+  convoy->expect_server_of(*pool_->connector());
   const SessionPool::Lease lease = co_await pool_->acquire();
   end_boarding(*convoy);
   auto& session = static_cast<Session&>(*lease);

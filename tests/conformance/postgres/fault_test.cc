@@ -249,6 +249,31 @@ TEST_F(PostgresFault, the_wait_for_a_dead_server_names_it_in_the_trace) {
   EXPECT_GE(waits, 2U);
 }
 
+// The platform would take a span without the address for one of another database.
+TEST_F(PostgresFault, a_shared_read_that_gets_no_connection_names_the_server_in_the_trace) {
+  PostgresServer server;
+  Database& db = open_impatient({.url = server.url(), .postgres = {.acquire_timeout = 100ms, .max_shared_reads = 8}});
+  server.kill();
+  telemetry::Telemetry recorder;
+  recorder.spans().open();
+  run_all(1, [&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(recorder);
+    const auto request = telemetry::Span::start("request");
+    // The first may still get a connection that the server has left behind.
+    for (int i = 0; i < 3; ++i) EXPECT_FALSE(co_await db.query("select v from t").result());
+  });
+  std::vector<std::string> servers;
+  for (const auto& span : recorder.spans().drain(20)) {
+    if (span->name != "SELECT t") continue;
+    std::string& named = servers.emplace_back();
+    for (const auto& [key, value] : span->attributes) {
+      if (key == "server.address") named += std::get<std::string>(value);
+      if (key == "server.port") named += fmt::format(":{}", std::get<std::int64_t>(value));
+    }
+  }
+  EXPECT_EQ(servers, std::vector(3, fmt::format("127.0.0.1:{}", server.port())));
+}
+
 TEST_F(PostgresFault, a_frozen_server_delays_callers_only_until_their_timeouts) {
   PostgresServer server;
   const PostgresOptions impatient{
