@@ -7,6 +7,7 @@
 
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/http/internal/parameters.h"
 
 namespace skerry::grpc {
 namespace {
