@@ -226,52 +226,44 @@ TEST_F(PostgresFault, a_cut_is_retried_before_the_commit_and_never_during_it) {
   wait_until([&] { return proxy.open_connections() == 0 && db.stats().connections == 0; });
 }
 
-TEST_F(PostgresFault, the_wait_for_a_dead_server_names_it_in_the_trace) {
-  PostgresServer server;
-  Database& db = open_impatient({.url = server.url(), .postgres = {.acquire_timeout = 100ms}});
-  server.kill();
-  telemetry::Telemetry recorder;
-  recorder.spans().open();
-  run_all(1, [&]() -> Task<> {
-    const telemetry::AttachTelemetry attached(recorder);
-    const auto request = telemetry::Span::start("request");
-    // The later ones begin after a failure to connect.
-    for (int i = 0; i < 4; ++i) EXPECT_FALSE(co_await db.query("select 1").result());
-  });
-  std::size_t waits = 0;
-  for (const auto& span : recorder.spans().drain(20)) {
-    for (const auto& [key, value] : span->attributes) {
-      if (span->name != "wait for a database connection" || key != "server.address") continue;
-      EXPECT_EQ(std::get<std::string>(value), "127.0.0.1");
-      ++waits;
+// The platform would take a span without the address for one of another database.
+class PostgresOutage : public PostgresFault {
+ protected:
+  // Kills the server and reads four times; the later reads begin after a failure to connect. Expects the server's
+  // address in each span with that name, and returns their number.
+  std::size_t spans_that_name_the_server(std::string_view name, PostgresOptions postgres) {
+    PostgresServer server;
+    postgres.acquire_timeout = 100ms;
+    Database& db = open_impatient({.url = server.url(), .postgres = std::move(postgres)});
+    server.kill();
+    telemetry::Telemetry recorder;
+    recorder.spans().open();
+    run_all(1, [&]() -> Task<> {
+      const telemetry::AttachTelemetry attached(recorder);
+      const auto request = telemetry::Span::start("request");
+      for (int i = 0; i < 4; ++i) EXPECT_FALSE(co_await db.query("select v from t").result());
+    });
+    std::size_t count = 0;
+    for (const auto& span : recorder.spans().drain(20)) {
+      if (span->name != name) continue;
+      std::string named;
+      for (const auto& [key, value] : span->attributes) {
+        if (key == "server.address") named += std::get<std::string>(value);
+        if (key == "server.port") named += fmt::format(":{}", std::get<std::int64_t>(value));
+      }
+      EXPECT_EQ(named, fmt::format("127.0.0.1:{}", server.port()));
+      ++count;
     }
+    return count;
   }
-  EXPECT_GE(waits, 2U);
+};
+
+TEST_F(PostgresOutage, the_wait_for_a_dead_server_names_it_in_the_trace) {
+  EXPECT_GE(spans_that_name_the_server("wait for a database connection", {}), 2U);
 }
 
-// The platform would take a span without the address for one of another database.
-TEST_F(PostgresFault, a_shared_read_that_gets_no_connection_names_the_server_in_the_trace) {
-  PostgresServer server;
-  Database& db = open_impatient({.url = server.url(), .postgres = {.acquire_timeout = 100ms, .max_shared_reads = 8}});
-  server.kill();
-  telemetry::Telemetry recorder;
-  recorder.spans().open();
-  run_all(1, [&]() -> Task<> {
-    const telemetry::AttachTelemetry attached(recorder);
-    const auto request = telemetry::Span::start("request");
-    // The first may still get a connection that the server has left behind.
-    for (int i = 0; i < 3; ++i) EXPECT_FALSE(co_await db.query("select v from t").result());
-  });
-  std::vector<std::string> servers;
-  for (const auto& span : recorder.spans().drain(20)) {
-    if (span->name != "SELECT t") continue;
-    std::string& named = servers.emplace_back();
-    for (const auto& [key, value] : span->attributes) {
-      if (key == "server.address") named += std::get<std::string>(value);
-      if (key == "server.port") named += fmt::format(":{}", std::get<std::int64_t>(value));
-    }
-  }
-  EXPECT_EQ(servers, std::vector(3, fmt::format("127.0.0.1:{}", server.port())));
+TEST_F(PostgresOutage, a_shared_read_that_gets_no_connection_names_the_server_in_the_trace) {
+  EXPECT_EQ(spans_that_name_the_server("SELECT t", {.max_shared_reads = 8}), 4U);
 }
 
 TEST_F(PostgresFault, a_frozen_server_delays_callers_only_until_their_timeouts) {
