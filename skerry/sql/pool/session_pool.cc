@@ -105,7 +105,11 @@ Task<SessionPool::Lease> SessionPool::acquire() {
 }
 
 Task<> SessionPool::acquire_permit() {
-  if (!can_add_permits()) co_return co_await permits_.acquire();
+  if (!begin_wait_for_growth()) co_return co_await permits_.acquire();
+  const Defer leave([this] {
+    const std::lock_guard lock(mutex_);
+    --growth_waiters_;
+  });
   // A cancellation may end the race just after the permit has been granted.
   bool is_granted = false;
   const auto wait = [](Semaphore* permits, bool* granted) -> Task<> {
@@ -116,22 +120,30 @@ Task<> SessionPool::acquire_permit() {
   if (!is_granted) co_await std::move(ended);
 }
 
-bool SessionPool::can_add_permits() const {
+// What counts is how long the queue has lasted. Under a steady load, each single wait may be short.
+bool SessionPool::begin_wait_for_growth() {
   const std::lock_guard lock(mutex_);
-  return withheld_permits_ > 0;
+  if (withheld_permits_ == 0) return false;
+  if (growth_waiters_++ == 0) next_growth_ = steady_now() + kPoolGrowthInterval;
+  return true;
 }
 
 // Runs until it is cancelled.
 Task<> SessionPool::keep_adding_permits() {
   for (;;) {
-    co_await sleep(kPoolGrowthInterval);
     std::size_t added = 0;
-    if (const std::lock_guard lock(mutex_); steady_now() >= next_growth_) {
-      next_growth_ = steady_now() + kPoolGrowthInterval;
-      added = std::min(withheld_permits_, std::max<std::size_t>(size_ / 2, 1));
-      withheld_permits_ -= added;
+    Time next_look;
+    {
+      const std::lock_guard lock(mutex_);
+      if (const Time now = steady_now(); now >= next_growth_) {
+        next_growth_ = now + kPoolGrowthInterval;
+        added = std::min(withheld_permits_, std::max<std::size_t>(size_ / 2, 1));
+        withheld_permits_ -= added;
+      }
+      next_look = next_growth_;
     }
     if (added > 0) permits_.release(added);
+    co_await sleep_until(next_look);
   }
 }
 

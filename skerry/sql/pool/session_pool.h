@@ -71,7 +71,8 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
   // The caller has a permit. The lease has no session if the caller should open one.
   Lease take(bool may_grow);
   Task<> acquire_permit();
-  bool can_add_permits() const;
+  // Returns false if the pool cannot grow. Otherwise the caller counts among growth_waiters_.
+  bool begin_wait_for_growth();
   Task<> keep_adding_permits();
   Task<Lease> make_ready(Lease lease);
   Error retryable_if_rotating(Error error, const Connector& used) const;
@@ -88,6 +89,7 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
   const bool stays_small_;
   // The permits that come into existence only when callers keep waiting. Guarded by mutex_.
   std::size_t withheld_permits_;
+  std::size_t growth_waiters_ = 0;
   Time next_growth_ = Time::min();
   Semaphore permits_;
   Event closed_;

@@ -845,6 +845,19 @@ TEST_F(Postgres, in_the_edition_a_pool_grows_for_waiting_calls_and_shrinks_after
   wait_for_sessions(2);
 }
 
+TEST_F(Postgres, in_the_edition_a_pool_grows_for_a_lasting_queue_of_short_waits) {
+  const edition::Scoped edition;
+  Database& db = open({.postgres = {.max_connections = 4}});
+  // Opening a connection could be the long wait.
+  run_all(2,
+          [&] { return db.transaction([](Transaction& tx) -> Task<> { co_await tx.one("select pg_sleep(0.1)"); }); });
+  run_all(8, [&]() -> Task<> {
+    for (int i = 0; i < 500 && db.stats().connections < 4; ++i)
+      co_await db.transaction([](Transaction& tx) -> Task<> { co_await tx.execute("select 1"); });
+  });
+  EXPECT_EQ(db.stats().connections, 4U);
+}
+
 TEST_F(Postgres, in_the_edition_the_server_probes_its_client_unless_told_otherwise) {
   const char* query = "select current_setting('tcp_keepalives_idle') || ' ' || current_setting('tcp_keepalives_count')";
   EXPECT_NE(await(open().one<std::string>(query)), "15 3");
