@@ -47,7 +47,10 @@ ClientSettings settings_for(ClientSettings settings, const ClientRoute& route) {
 struct EndpointPool::LiveConnection final : ClientConnectionEvents {
   LiveConnection(EndpointPool& of, Connection& what, ClientProtocol& speaks)
       : pool(of), connection(what), protocol(speaks) {}
-  void on_slots_changed() override { pool.serve_waiters(); }
+  void on_slots_changed() override {
+    pool.busy_before_ = std::min(pool.busy_before_, position);
+    pool.serve_waiters();
+  }
   void on_alive() override {
     alive = true;
     pool.failures_ = 0;
@@ -56,6 +59,8 @@ struct EndpointPool::LiveConnection final : ClientConnectionEvents {
   EndpointPool& pool;
   Connection& connection;
   ClientProtocol& protocol;
+  /// In `live_`.
+  std::size_t position = pool.live_.size();
   bool alive = false;
   std::string peer_ip;
 };
@@ -95,9 +100,9 @@ void EndpointPool::on_outcome(const Error* error, int status, std::chrono::nanos
   config_->options.balancer->record(endpoint_, {.error = error, .status = status, .latency = latency});
 }
 
-ClientProtocol* EndpointPool::free_connection() const {
-  for (LiveConnection* live : live_) {
-    if (live->protocol.free_slots() > 0) return &live->protocol;
+ClientProtocol* EndpointPool::free_connection() {
+  for (; busy_before_ < live_.size(); ++busy_before_) {
+    if (ClientProtocol& protocol = live_[busy_before_]->protocol; protocol.free_slots() > 0) return &protocol;
   }
   return nullptr;
 }
@@ -252,6 +257,8 @@ Task<> EndpointPool::run_connection(std::unique_ptr<net::Stream> stream) {
   const Defer ended([&] {
     forward.to = nullptr;
     std::erase(live_, &live);
+    for (std::size_t i = live.position; i < live_.size(); ++i) live_[i]->position = i;
+    busy_before_ = std::min(busy_before_, live.position);
     connection_ended(live);
   });
   // An HTTP/1.1 server never sends first, so an open port counts as alive.

@@ -77,7 +77,7 @@ class EndpointPool final : public ExchangeObserver, public std::enable_shared_fr
   struct LiveConnection;
 
   Result<std::shared_ptr<ClientExchange>> start_on(ClientProtocol& protocol, const RequestHead& head, bool end);
-  ClientProtocol* free_connection() const;
+  ClientProtocol* free_connection();
   void serve_waiters();
   void finish_waiter(Waiter& waiter, Result<std::shared_ptr<ClientExchange>> result);
   void fail_waiters(const Error& error);
@@ -104,6 +104,8 @@ class EndpointPool final : public ExchangeObserver, public std::enable_shared_fr
   /// Whether the server speaks HTTP/2; until that is negotiated, only one connection is opened.
   bool speaks_http2_;
   std::vector<LiveConnection*> live_;
+  /// The connections before this position of `live_` have no free slot, so a search starts here.
+  std::size_t busy_before_ = 0;
   std::size_t connecting_ = 0;
   std::list<Waiter*> waiters_;
   bool serving_waiters_ = false;
