@@ -23,7 +23,14 @@ void append_number(std::string& output, std::uint64_t number, int base) {
 }
 
 void append_field(std::string& output, std::string_view name, std::string_view value) {
-  output.append(name).append(": ").append(value).append("\r\n");
+  const std::size_t start = output.size();
+  const std::size_t end = start + name.size() + value.size() + 4;
+  output.resize_and_overwrite(end, [&](char* text, std::size_t) {
+    char* next = text + start;
+    for (const std::string_view part : {name, std::string_view(": "), value, std::string_view("\r\n")})
+      next += part.copy(next, part.size());
+    return end;
+  });
 }
 
 /// Fields that the connection writes itself, or that would contradict its framing.

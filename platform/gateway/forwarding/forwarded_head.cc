@@ -59,6 +59,12 @@ void add_via(http::Headers& headers, http::Version version) {
   append_to_list(headers, "via", hop, ", ");
 }
 
+/// `id` is from request_id(), which has checked it.
+void set_request_id(http::Headers& headers, std::string_view id) {
+  headers.remove(kRequestIdField);
+  headers.add_validated(kRequestIdField, id);
+}
+
 void join_cookies(http::Headers& headers) {
   // HTTP/2 may split the Cookie header, which HTTP/1.1 does not allow (RFC 9113 section 8.2.3).
   const std::vector<std::string_view> crumbs = headers.get_all("cookie");
@@ -119,7 +125,7 @@ http::RequestHead forwarded_request(const http::Request& request, const Route& r
     (void)headers.set("x-real-ip", std::string(proxies->client_of(headers.get("x-forwarded-for").value_or(""))));
   }
   add_via(headers, request.version);
-  (void)headers.set(kRequestIdField, rules.request_id);
+  set_request_id(headers, rules.request_id);
   if (http::asks_for_websocket(request)) headers.add_validated("upgrade", kWebSocket);
   return head;
 }
@@ -133,7 +139,7 @@ http::ResponseHead returned_response(http::ResponseHead received, std::string_vi
     headers.remove(name);
   }
   add_via(headers, received.version);
-  (void)headers.set(kRequestIdField, request_id);
+  set_request_id(headers, request_id);
   return received;
 }
 
