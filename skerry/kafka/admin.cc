@@ -10,8 +10,10 @@
 #include <utility>
 
 #include "skerry/async/context.h"
+#include "skerry/async/go.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
 #include "skerry/kafka/admin/core.h"
 #include "skerry/kafka/admin/read_range.h"
 #include "skerry/kafka/librdkafka/errors.h"
@@ -191,6 +193,11 @@ template <class Number>
 bool parse_count(std::string_view text, Number& count) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
   return error == std::errc() && end == text.data() + text.size() && (count > 0 || count == kBrokerDefault);
+}
+
+Task<> close_reader(std::shared_ptr<AdminCore> core, std::shared_ptr<internal::Instance> reader) {
+  const Defer release([&] { core->readers().release(); });
+  (void)co_await internal::drop(std::move(reader)).result();
 }
 
 constexpr std::chrono::milliseconds kLeaderRetryDelay{100};
@@ -484,9 +491,13 @@ Task<std::vector<Record>> Admin::read_range(TopicPartition partition, std::int64
   from = std::max(from, marks.first);
   to = std::min(to, marks.end);
   if (from >= to) co_return std::vector<Record>();
-  const AdminOptions options{.connection = core_->options().connection, .timeout = core_->timeout()};
-  co_return co_await blocking(
-      [options, partition, from, to, limits] { return internal::read_range(options, partition, from, to, limits); });
+  const std::shared_ptr<AdminCore> core = core_;
+  co_await core->readers().acquire();
+  std::shared_ptr<internal::Instance> reader;
+  // librdkafka 2.8 often takes a second to destroy a client, which the caller need not wait for.
+  const Defer close([&] { go_named("kafka reader's end", &close_reader, core, std::move(reader)); });
+  const AdminOptions options{.connection = core->options().connection, .timeout = core->timeout()};
+  co_return co_await blocking([&] { return internal::read_range(options, partition, from, to, limits, reader); });
 }
 
 }  // namespace skerry::kafka

@@ -138,6 +138,19 @@ TEST_F(AdminTest, finds_positions_and_reads_ranges) {
   });
 }
 
+TEST_F(AdminTest, reads_more_ranges_than_it_may_have_readers) {
+  const std::string topic = cluster_.new_topic("readers", 1);
+  run([&]() -> Task<> {
+    auto admin = co_await make_admin();
+    co_await send_numbers(co_await make_producer(cluster_), {topic, 0}, 0, 20);
+    for (std::int64_t offset = 0; offset < 20; ++offset) {
+      const std::vector<Record> records = co_await admin->read_range({topic, 0}, offset, offset + 1);
+      EXPECT_EQ(records.size(), 1U);
+      EXPECT_EQ(records.at(0).value, std::to_string(offset));
+    }
+  });
+}
+
 TEST_F(AdminTest, finds_offset_by_timestamp) {
   const std::string topic = cluster_.new_topic("times", 1);
   run([&]() -> Task<> {

@@ -32,6 +32,8 @@ class AdminCore : public WithModel<ModelAdmin> {
   /// The timeout for a call of the running task. A blocking call cannot be cancelled, so it must end by the deadline.
   std::chrono::milliseconds timeout() const;
   ConnectionState connection() const { return watch_->state(); }
+  /// A permit for each client of read_range(), until it has been destroyed.
+  Semaphore& readers() { return readers_; }
 
   /// Must precede ListConsumerGroupOffsets. When a group's coordinator has moved, librdkafka tells the client's own
   /// group, and crashes if there is none (librdkafka#5040). So the client becomes a consumer of the first group that it
@@ -97,6 +99,9 @@ class AdminCore : public WithModel<ModelAdmin> {
   const AdminOptions options_;
   const std::shared_ptr<Doorbell> doorbell_ = std::make_shared<Doorbell>();
   const std::shared_ptr<ConnectionWatch> watch_ = std::make_shared<ConnectionWatch>();
+
+  static constexpr std::size_t kMaxReaders = 16;
+  Semaphore readers_{kMaxReaders};
 
   Mutex renewing_;
   /// Of the newest instance. Guarded by `renewing_`.

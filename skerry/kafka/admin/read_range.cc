@@ -62,11 +62,12 @@ class Reading {
 }  // namespace
 
 Result<std::vector<Record>> read_range(const AdminOptions& options, const TopicPartition& partition, std::int64_t from,
-                                       std::int64_t to, const ReadLimits& limits) {
+                                       std::int64_t to, const ReadLimits& limits, std::shared_ptr<Instance>& reader) {
   auto instance = Instance::make(Instance::Kind::kConsumer, reader_settings(options), RD_KAFKA_EVENT_FETCH,
                                  std::make_shared<Doorbell>(), std::make_shared<ConnectionWatch>());
   if (!instance) return fail(std::move(instance));
-  auto reading = Reading::start(**instance, partition, from);
+  reader = *std::move(instance);
+  auto reading = Reading::start(*reader, partition, from);
   if (!reading) return fail(std::move(reading));
 
   const std::string what = fmt::format("read {} from offset {}", to_string(partition), from);
