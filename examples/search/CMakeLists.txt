@@ -31,6 +31,8 @@ if(EXISTS ${onnxruntime}/installed.txt)
   target_link_libraries(search_model PUBLIC search_tokenizer ${onnxruntime}/lib/libonnxruntime.so)
   # It needs the newer libstdc++ that lies beside it.
   target_link_options(search_model PUBLIC LINKER:--allow-shlib-undefined)
+  # A build of single-file programs adds no search path by itself.
+  target_link_options(search_model PUBLIC LINKER:-rpath,${onnxruntime}/lib)
   add_executable(search-embed)
   target_link_libraries(search-embed PRIVATE search_embed_main search_model)
   add_custom_target(search_programs DEPENDS skerry search-catalogue search-embed search-index)
