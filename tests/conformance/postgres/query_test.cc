@@ -848,12 +848,19 @@ TEST_F(Postgres, in_the_edition_a_pool_grows_for_waiting_calls_and_shrinks_after
 TEST_F(Postgres, in_the_edition_a_pool_grows_for_a_lasting_queue_of_short_waits) {
   const edition::Scoped edition;
   Database& db = open({.postgres = {.max_connections = 4}});
+  // On one worker, because each further worker would open connections of its own.
+  const auto run_together = [&](std::size_t count, const std::function<Task<>()>& make_task) {
+    std::vector<std::future<Result<>>> running;
+    running.reserve(count);
+    for (std::size_t i = 0; i < count; ++i) running.push_back(start(make_task()));
+    for (auto& future : running) EXPECT_TRUE(future.get());
+  };
   // Opening a connection could be the long wait.
-  run_all(2,
-          [&] { return db.transaction([](Transaction& tx) -> Task<> { co_await tx.one("select pg_sleep(0.1)"); }); });
-  run_all(8, [&]() -> Task<> {
+  run_together(
+      2, [&] { return db.transaction([](Transaction& tx) -> Task<> { co_await tx.one("select pg_sleep(0.1)"); }); });
+  run_together(8, [&]() -> Task<> {
     for (int i = 0; i < 500 && db.stats().connections < 4; ++i)
-      co_await db.transaction([](Transaction& tx) -> Task<> { co_await tx.execute("select 1"); });
+      co_await db.transaction([](Transaction& tx) -> Task<> { co_await tx.one("select pg_sleep(0.001)"); });
   });
   EXPECT_EQ(db.stats().connections, 4U);
 }
