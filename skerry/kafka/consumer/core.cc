@@ -25,8 +25,6 @@ namespace {
 
 constexpr std::chrono::hours kCloseShield{1};
 constexpr std::chrono::seconds kCommittedLimit{10};
-// Short, because the requests cannot be cancelled and so may delay a stop.
-constexpr std::chrono::seconds kAssignmentCheckTimeout{1};
 
 // Errors that receive() reports. All others are connection problems and are retried.
 bool concerns_receiver(Code code) { return code == Code::kDataLoss || code == Code::kPermissionDenied; }
@@ -457,12 +455,7 @@ Task<> ConsumerCore::check_assignment(std::shared_ptr<ConsumerCore> self, std::v
       if (!is_current()) co_return;
       instance = self->instance_;
     }
-    auto ask = [instance = std::move(instance), group = self->options_.group, topics]() mutable {
-      // Release it here and not on the worker: this may be the last reference.
-      const std::shared_ptr<Instance> used = std::move(instance);
-      return unassigned_topics(used->get(), group, topics, kAssignmentCheckTimeout);
-    };
-    const auto found = co_await blocking(std::move(ask)).result();
+    const auto found = co_await unassigned_topics(std::move(instance), self->options_, topics).result();
     std::lock_guard lock(self->mutex_);
     if (!is_current()) co_return;
     const bool is_complete = found && found->empty();

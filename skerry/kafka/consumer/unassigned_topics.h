@@ -4,19 +4,19 @@
 // know a topic yet, and librdkafka never rebalances to correct it.
 #pragma once
 
-#include <chrono>
+#include <memory>
 #include <string>
 #include <vector>
 
-#include "skerry/base/result.h"
-#include "skerry/kafka/librdkafka/library.h"
+#include "skerry/async/task.h"
+#include "skerry/kafka/consumer.h"
+#include "skerry/kafka/librdkafka/instance.h"
 
 namespace skerry::kafka::internal {
 
 /// Returns those of `topics` that exist, but of which no member of the group has a partition. UNAVAILABLE while the
-/// group rebalances. Blocks for up to `limit` per request.
-Result<std::vector<std::string>> unassigned_topics(rd_kafka_s* client, const std::string& group,
-                                                   const std::vector<std::string>& topics,
-                                                   std::chrono::milliseconds limit);
+/// group rebalances.
+Task<std::vector<std::string>> unassigned_topics(std::shared_ptr<Instance> consumer, ConsumerOptions options,
+                                                 std::vector<std::string> topics);
 
 }  // namespace skerry::kafka::internal

@@ -93,6 +93,10 @@ target_compile_definitions(kafka_crash_test PRIVATE
   SKERRY_PROGRAM="$<TARGET_FILE:skerry>")
 add_dependencies(kafka_crash_test skerry)
 
+skerry_test(kafka_assignment_check_test
+  SRCS assignment_check_test.cc
+  DEPS skerry::kafka skerry::platform_kafka skerry::test_support)
+
 # The shop while its processes are killed and frozen. ./dev conformance raises the number of orders.
 foreach(engine Sqlite Postgres)
   string(TOLOWER conformance.kafka.shop_faults.${engine} name)
