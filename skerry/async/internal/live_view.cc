@@ -58,21 +58,6 @@ void write_text_at(SignalWriter& out, const char* from) {
   out.write(text.substr(0, text.find('\0')));
 }
 
-void write_awaiters(SignalWriter& out, PromiseBase* frame) {
-  for (std::size_t i = 0; frame != nullptr && i < kMaxAwaiters; ++i) {
-    const Copy<PromiseBase> promise(frame);
-    // Use only the address: the frame may have been freed.
-    const Copy<const void*> code(static_cast<const void* const*>(frame->handle().address()));
-    if (!promise || !code || *code.operator->() == nullptr) return;
-    out.write("    ");
-    write_code_place(out, *code.operator->());
-    out.write("\n");
-    const Copy<Continuation> continuation(promise->continuation);
-    if (!continuation) return;
-    frame = continuation->parent;
-  }
-}
-
 // An address that may be invalid. As an integer, it is safe to compute with.
 using RawAddress = std::uintptr_t;
 
@@ -97,6 +82,20 @@ T peek_at(RawAddress address) {
   T value{};
   return copy_memory(pointer_at<void>(address), std::as_writable_bytes(std::span(&value, 1))) == sizeof(T) ? value
                                                                                                            : T{};
+}
+
+void write_awaiters(SignalWriter& out, PromiseBase* frame) {
+  for (std::size_t i = 0; frame != nullptr && i < kMaxAwaiters; ++i) {
+    const Copy<PromiseBase> promise(frame);
+    // Use only the address: the frame may have been freed.
+    const Copy<const void*> code(static_cast<const void* const*>(frame->handle().address()));
+    if (!promise || !code || *code.operator->() == nullptr) return;
+    out.write("    ");
+    write_code_place(out, *code.operator->());
+    out.write("\n");
+    // A running task may have destroyed its continuation, so that is read as raw memory.
+    frame = pointer_at<PromiseBase>(peek_at(reinterpret_cast<RawAddress>(promise->continuation) + kTaskLayout.parent));
+  }
 }
 
 // Returns the promise of the live frame that `awaiter` owns and that points back at it, or 0.
