@@ -5,9 +5,11 @@
 
 #include <csignal>
 #include <cstdlib>
+#include <string_view>
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/go.h"
+#include "skerry/async/internal/worker.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/testing/helpers.h"
 #include "skerry/async/testing/traced_request.h"
@@ -63,6 +65,20 @@ struct BreakLink : std::suspend_always {
 };
 
 Task<> corrupt() { co_await BreakLink(); }
+
+// Freeing an object overwrites its first word, which tells its type.
+void overwrite_type(const void* object) { *static_cast<volatile std::uintptr_t*>(const_cast<void*>(object)) = 0; }
+
+// Leaves the sleeper as the report finds a task that ends on another worker meanwhile.
+Task<> abort_beside_a_freed_task() {
+  co_await async_test::until_waiting("sleep", 1);
+  Worker::current()->for_each_fiber([](internal::Fiber& fiber) {
+    if (std::string_view(fiber.name()) != "sleeper") return;
+    overwrite_type(fiber.wait());
+    overwrite_type(&fiber);
+    std::abort();
+  });
+}
 
 // Uses large frames because ThreadSanitizer supports only 64K frames.
 [[gnu::noinline]] int recurse(volatile int* depth) {
@@ -120,6 +136,13 @@ TEST_F(CrashReportDeathTest, shows_the_awaiters_outside_a_corrupt_frame) {
   EXPECT_EXIT(crash_in([] { return crash_report_test::serve(crash_report_test::corrupt()); }),
               ::testing::KilledBySignal(SIGABRT),
               ": running\n    skerry::crash_report_test::serve at .*request GET.*end of report");
+}
+
+TEST_F(CrashReportDeathTest, goes_on_past_a_task_that_is_freed_meanwhile) {
+  EXPECT_EXIT(crash_in(crash_report_test::abort_beside_a_freed_task), ::testing::KilledBySignal(SIGABRT),
+              "task [0-9]+ \"sleeper\": sleep\n"
+              "    skerry::crash_report_test::wait_long at .*\n"
+              "(.*\n)*\\*\\*\\* end of report");
 }
 
 TEST_F(CrashReportDeathTest, reports_stack_overflow) {

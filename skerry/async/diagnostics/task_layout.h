@@ -37,9 +37,14 @@ struct TaskLayout {
   std::size_t trace_id = kTraceIdOffset;
   std::size_t label_kind = static_cast<std::size_t>(ValueKind::kRequestLabel);
 
-  // For profiles.
-  static constexpr std::size_t kValues = offsetof(Fiber, values);
+  // The debugger's script does not need these.
+  static constexpr std::size_t kSpawnedAt = offsetof(Fiber, label_.spawned_at);
+  static constexpr std::size_t kNextLive = offsetof(Fiber, live_next_);
+  static constexpr std::size_t kIsWaiting = offsetof(Fiber, waiting_);
+  static constexpr std::size_t kWait = offsetof(Fiber, wait_);
+  static constexpr std::size_t kWaitsFor = offsetof(Wait, what_);
   static constexpr std::size_t kWaitingFrame = offsetof(Fiber, frame_);
+  static constexpr std::size_t kValues = offsetof(Fiber, values);
   /// The compiler may inline resume(). A pointer to a member function starts with the address of its code.
   static bool is_step_function(std::uintptr_t function) {
     return function == reinterpret_cast<std::uintptr_t>(&Fiber::run_step) ||

@@ -66,6 +66,7 @@ class Wait {
   ~Wait() = default;
 
  private:
+  friend struct TaskLayout;
   const char* what_;
 };
 
@@ -147,8 +148,6 @@ class Fiber : public Continuation, private StepItem, private PokeItem {
   /// The innermost frame, while the fiber waits.
   PromiseBase* frame() const { return frame_; }
   std::uint64_t id() const { return id_; }
-  /// The next one in the home worker's list of live fibers.
-  const Fiber* next_live() const { return live_next_; }
   /// When the fiber started and when it last stopped running, at the resolution of a worker turn.
   std::chrono::steady_clock::time_point since() const { return since_; }
   std::chrono::steady_clock::time_point stopped_running() const { return stopped_running_; }

@@ -14,6 +14,7 @@
 #include <cstring>
 #include <span>
 #include <string_view>
+#include <type_traits>
 
 #include "skerry/async/diagnostics/code_place.h"
 #include "skerry/async/diagnostics/panic_origin.h"
@@ -44,7 +45,16 @@ class Copy {
   explicit Copy(const T* from)
       : complete_(from != nullptr && copy_memory(static_cast<const void*>(from), bytes_) == sizeof(T)) {}
   explicit operator bool() const { return complete_; }
-  const T* operator->() const { return reinterpret_cast<const T*>(bytes_.data()); }
+  const T* operator->() const {
+    static_assert(!std::is_polymorphic_v<T>, "a freed object has lost its type; use member_at");
+    return reinterpret_cast<const T*>(bytes_.data());
+  }
+  template <class Member>
+  Member member_at(std::size_t offset) const {
+    Member member{};
+    std::ranges::copy(std::span(bytes_).subspan(offset, sizeof(Member)), reinterpret_cast<std::byte*>(&member));
+    return member;
+  }
 
  private:
   alignas(T) std::array<std::byte, sizeof(T)> bytes_;
@@ -179,22 +189,22 @@ void write_request_of(SignalWriter& out, RawAddress fiber) {
 
 void write_task(SignalWriter& out, const Copy<Fiber>& fiber, bool running, PromiseBase* innermost) {
   out.write("task ");
-  out.write_number(fiber->id());
+  out.write_number(fiber.member_at<std::uint64_t>(kTaskLayout.id));
   out.write(" \"");
-  write_text_at(out, fiber->name());
+  write_text_at(out, fiber.member_at<const char*>(kTaskLayout.name));
   out.write("\"");
   if (running) {
     out.write(": running");
-  } else if (fiber->is_waiting()) {
-    const Copy<Wait> wait(fiber->wait());
+  } else if (fiber.member_at<std::uint8_t>(TaskLayout::kIsWaiting) != 0) {
+    const Copy<Wait> wait(fiber.member_at<const Wait*>(TaskLayout::kWait));
     out.write(": ");
-    if (wait) write_text_at(out, wait->what());
+    if (wait) write_text_at(out, wait.member_at<const char*>(TaskLayout::kWaitsFor));
   }
   out.write("\n");
   write_awaiters(out, innermost);
-  if (fiber->spawned_at() != nullptr) {
+  if (const char* const spawned_at = fiber.member_at<const char*>(TaskLayout::kSpawnedAt)) {
     out.write("  spawned by ");
-    write_code_place(out, static_cast<const char*>(fiber->spawned_at()) - 1);
+    write_code_place(out, spawned_at - 1);
     out.write("\n");
   }
   out.flush();
@@ -236,8 +246,8 @@ void write_live_tasks(SignalWriter& out, void (*before_each)()) noexcept {
       if (!fiber) break;
       const bool running = next == worker->fiber();
       before_each();
-      write_task(out, fiber, running, running ? nullptr : fiber->frame());
-      next = fiber->next_live();
+      write_task(out, fiber, running, running ? nullptr : fiber.member_at<PromiseBase*>(TaskLayout::kWaitingFrame));
+      next = fiber.member_at<const Fiber*>(TaskLayout::kNextLive);
     }
   }
   if (left == 0) out.write("and more\n");
