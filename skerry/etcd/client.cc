@@ -271,9 +271,9 @@ Task<> Client::read_watch_on(std::size_t at, WatchRun& run) {
       // require_leader makes a partitioned member end the stream instead of staying silent. The response pipe reports
       // the call's final status after the earlier responses.
       Task<> watch = member(at).watch.Watch_(std::move(requests.receiver), std::move(responses.sender));
-      co_await require_leader(with_token(run.token, std::move(watch))).result();
+      (void)co_await require_leader(with_token(run.token, std::move(watch))).result();
     });
-    co_await requests.sender.send(run.tracker.begin()).result();
+    (void)co_await requests.sender.send(run.tracker.begin()).result();
     std::optional<pb::WatchResponse> response =
         co_await with_timeout(options_.attempt_timeout, responses.receiver.receive());
     while (response) {
@@ -362,7 +362,7 @@ Task<> Client::keep_alive_on(std::size_t at, Lease lease, LeaseClock& clock, std
     scope.go([&]() -> Task<> {
       // The response pipe reports the call's final status.
       Task<> renewals = member(at).lease.LeaseKeepAlive(std::move(requests.receiver), std::move(responses.sender));
-      co_await with_token(token, std::move(renewals)).result();
+      (void)co_await with_token(token, std::move(renewals)).result();
     });
     pb::LeaseKeepAliveRequest request;
     request.set_id(lease.id);

@@ -136,7 +136,7 @@ Task<> AdminCore::serve_until_closed(std::shared_ptr<AdminCore> self) {
       if (!renewed) log::warning("a Kafka admin client cannot be replaced", {{"error", renewed.error().to_string()}});
     }
     if (std::shared_ptr<Instance> retired = self->advance_renewal()) {
-      co_await drop(std::move(retired)).result();
+      (void)co_await drop(std::move(retired)).result();
       continue;
     }
     co_await self->doorbell_->wait(watch, self->time_to_next_deadline());
@@ -151,9 +151,9 @@ Task<> AdminCore::end(std::shared_ptr<AdminCore> self) {
     last = std::exchange(self->instance_, nullptr);
     self->renewed_.set();
   }
-  co_await drop(std::move(last)).result();
-  if (self->successor_) co_await drop(std::move(self->successor_)).result();
-  if (self->predecessor_) co_await drop(std::move(self->predecessor_)).result();
+  (void)co_await drop(std::move(last)).result();
+  if (self->successor_) (void)co_await drop(std::move(self->successor_)).result();
+  if (self->predecessor_) (void)co_await drop(std::move(self->predecessor_)).result();
   for (const auto& [number, call] : std::exchange(self->open_, {})) {
     call.answer->complete(fail(Error::unavailable("the admin client was closed")));
   }

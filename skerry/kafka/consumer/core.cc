@@ -314,7 +314,7 @@ Task<> ConsumerCore::finish_renewal(std::shared_ptr<ConsumerCore> self) {
     self->renewal_deadline_ = Clock::time_point::max();
     if (rd_kafka_consumer_closed(retired->get()) == 0) retired->skip_goodbye();
   }
-  co_await drop(std::move(retired)).result();
+  (void)co_await drop(std::move(retired)).result();
   co_await rejoin_group(self);
 }
 
@@ -356,8 +356,8 @@ Task<> ConsumerCore::end(std::shared_ptr<ConsumerCore> self) {
     if (self->goodbye_said_ && rd_kafka_consumer_closed(last->get()) == 0) last->skip_goodbye();
   }
   self->changed_.set();
-  co_await drop(std::move(last)).result();
-  if (self->successor_) co_await drop(std::move(self->successor_)).result();
+  (void)co_await drop(std::move(last)).result();
+  if (self->successor_) (void)co_await drop(std::move(self->successor_)).result();
   self->closed_.set();
 }
 

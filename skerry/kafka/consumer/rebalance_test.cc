@@ -28,7 +28,7 @@ Task<> handle_all(std::shared_ptr<Consumer> consumer, Handled& handled) {
     auto* record = std::get_if<Record>(&*incoming);
     if (record == nullptr) continue;
     handled[record->where()].insert(record->offset);
-    if (record->offset % 10 == 0) co_await consumer->commit({{record->where(), record->offset + 1}}).result();
+    if (record->offset % 10 == 0) (void)co_await consumer->commit({{record->where(), record->offset + 1}}).result();
     if (record->offset % 50 == 0) {
       consumer->pause({record->where()});
       co_await sleep(2ms);

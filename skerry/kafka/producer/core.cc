@@ -435,7 +435,7 @@ Task<> ProducerCore::retire_instance(std::shared_ptr<ProducerCore> self, Error r
     // librdkafka points to the values in flight until its threads have ended.
     const auto values = std::make_shared<std::list<InFlight>>();
     retired->keep_alive(values);
-    co_await drop(std::move(retired)).result();
+    (void)co_await drop(std::move(retired)).result();
     {
       const std::lock_guard lock(self->mutex_);
       self->known_until_.clear();

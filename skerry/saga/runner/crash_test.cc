@@ -71,7 +71,7 @@ class Process {
             co_return Reply::done();
           });
         });
-    co_await reply.result();
+    (void)co_await reply.result();
   }
 
   const sql::TestDatabases& databases_;
