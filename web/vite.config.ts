@@ -9,7 +9,7 @@ const dashboard = process.env["SKERRY_DASHBOARD"] ?? "http://127.0.0.1:8000";
 
 export default defineConfig({
   base: "/",
-  esbuild: { jsx: "automatic", jsxImportSource: "preact" },
+  oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   build: {
     target: "es2022",
     cssTarget: ["chrome111", "firefox113", "safari15.4"],

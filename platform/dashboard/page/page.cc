@@ -51,7 +51,7 @@ http::Response how_to_build(std::string_view problem) {
 <title>Skerry</title>
 <h1>The dashboard page is not built</h1>
 <p>{}.</p>
-<p>Building it requires Node 18 or later. In the source directory, run <code>./dev build</code> or the
+<p>Building it requires Node 26 or later. In the source directory, run <code>./dev build</code> or the
 commands below, then reload this page.</p>
 <pre>cd web
 npm ci

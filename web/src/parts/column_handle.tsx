@@ -9,7 +9,7 @@ interface ColumnHandleProps {
   label: string;
   /** The column's width, in percent of the frame's. */
   share: number;
-  frame: RefObject<HTMLElement>;
+  frame: RefObject<HTMLElement | null>;
   onChange: (share: number) => void;
 }
 

@@ -53,7 +53,7 @@ export function MapBox({ node, left, top, width, height, overview, role, focused
       class={classes.filter(Boolean).join(" ")}
       data-id={id}
       title={description}
-      style={{ left, top, width, height }}
+      style={{ left: `${left}px`, top: `${top}px`, width: `${width}px`, height: `${height}px` }}
       onMouseEnter={() => onPoint(id)}
       onMouseLeave={() => onPoint(null)}
     >

@@ -159,7 +159,7 @@ function Drawing({ map, overview, roles, focus, zoom, onZoom, onFocus }: Drawing
         {zoomButton("Larger map", "+", kZooms.find((step) => step > scale))}
       </div>
       <div class="map-frame" ref={frame}>
-        <div class="map" role="group" aria-label="Service map" style={{ width: layout.width, height: layout.height, zoom: String(scale) }}>
+        <div class="map" role="group" aria-label="Service map" style={{ width: `${layout.width}px`, height: `${layout.height}px`, zoom: String(scale) }}>
           <svg width={layout.width} height={layout.height}>
             <marker id="map-arrow" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="7" markerHeight="7" markerUnits="userSpaceOnUse" orient="auto">
               <path d="M0 0 8 4 0 8z" />

@@ -16,7 +16,7 @@ const kCopiedVisibleMs = 1500;
 /** Copies `value`; says so for a moment. */
 export function CopyButton({ value, what }: { value: string; what: string }) {
   const [outcome, setOutcome] = useState<"" | "Copied" | "Copy failed">("");
-  const timer = useRef<ReturnType<typeof setTimeout>>();
+  const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   useEffect(() => () => clearTimeout(timer.current), []);
   const copy = async () => {
     const copied = await navigator.clipboard.writeText(value).then(

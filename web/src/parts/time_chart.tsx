@@ -64,7 +64,7 @@ export function TimeChart({ title, content, tall = false, actions, children }: T
   const height = tall ? 300 : 140;
   return (
     <Card title={title} class="chart" actions={actions}>
-      <div ref={box} class="chart-box" style={{ minHeight: height + 24 }}>
+      <div ref={box} class="chart-box" style={{ minHeight: `${height + 24}px` }}>
         {content !== null && width > 0 && <Drawing title={title} content={content} width={width} height={height} />}
       </div>
       {children}
