@@ -1,7 +1,7 @@
 # cmake -DSOURCE=FOLDER -DOUTPUT=FILE -P write_commit.cmake: writes the definition for cmd/skerry/commit.h.
 #
 # The file is touched only when the commit has changed, and nothing else depends on the commit.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # git archive replaces this placeholder (.gitattributes).
 set(commit "$Format:%H$")

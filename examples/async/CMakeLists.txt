@@ -16,5 +16,5 @@ if(SKERRY_GO)
   set_tests_properties(async_guide.go PROPERTIES TIMEOUT 300
     ENVIRONMENT "GOPROXY=off;GOTOOLCHAIN=local")
 else()
-  message(STATUS "go is missing (package golang-go): the Go samples of docs/learn/async.md are not run")
+  message(STATUS "go is missing: the Go samples of docs/learn/async.md are not run")
 endif()

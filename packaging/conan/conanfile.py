@@ -19,7 +19,7 @@ LIBRARIES = ("boost/[>=1.81 <2]", "brotli/[>=1 <2]", "cli11/[>=2.1 <3]", "librdk
              "lz4/[>=1.9 <2]", "openssl/[>=3 <4]", "prometheus-cpp/[>=1 <2]", "protobuf/[>=3.21 <8]",
              "re2/[>=20220601]", "simdjson/[>=3 <5]", "snappy/[>=1.1 <2]", "spdlog/[>=1.10 <2]", "sqlite3/[>=3.40 <4]",
              "yaml-cpp/[>=0.7 <1]", "zlib/[>=1.2 <2]", "zstd/[>=1.5 <2]")
-OLDEST_COMPILERS = {"clang": "19", "gcc": "14"}
+OLDEST_COMPILERS = {"clang": "19", "gcc": "16"}
 
 
 class Skerry(ConanFile):
@@ -66,7 +66,7 @@ class Skerry(ConanFile):
     def validate(self) -> None:
         oldest = OLDEST_COMPILERS.get(str(self.settings.compiler))
         if self.settings.os != "Linux" or not oldest or Version(self.settings.compiler.version) < oldest:
-            raise ConanInvalidConfiguration("Skerry needs Linux, and a profile with clang 19 or GCC 14 or later")
+            raise ConanInvalidConfiguration("Skerry needs Linux, and a profile with clang 19 or GCC 16 or later")
         check_min_cppstd(self, 23)
 
     def layout(self) -> None:

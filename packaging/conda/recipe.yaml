@@ -26,9 +26,9 @@ build:
 requirements:
   build:
     - clangxx 23.*
-    - cmake >=3.25
+    - cmake >=4.4
     - ninja
-    - nodejs 24.*
+    - nodejs 26.*
     - pkg-config
     - sysroot_linux-64 2.28.*
   # The versions of packaging/toolchain/build.txt.

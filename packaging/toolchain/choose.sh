@@ -41,16 +41,11 @@ packages_command() {
 
 is_installed() { [[ $(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null) == installed ]]; }
 
-# The packages of the groups that are not installed. Go may come from elsewhere, and nodejs too, with its own npm.
+# The packages of the groups that are not installed.
 missing_packages() {
   local package
   for package in $(packages_of "$@"); do
-    is_installed "$package" && continue
-    case "$package" in
-      golang-go) command -v go >/dev/null && continue ;;
-      npm | nodejs) command -v npm >/dev/null && continue ;;
-    esac
-    printf '%s\n' "$package"
+    is_installed "$package" || printf '%s\n' "$package"
   done
 }
 
@@ -88,6 +83,39 @@ install_with_apt() {
       "or Ubuntu's universe"
 }
 
+# is_new_enough PROGRAM MAJOR[.MINOR]
+is_new_enough() {
+  local option=--version major minor
+  [[ $1 != go ]] || option=version
+  IFS=. read -r major minor <<<"$2"
+  [[ $("$1" "$option" 2>/dev/null </dev/null) =~ [\ vo]([0-9]+)\.?([0-9]*) ]] || return 1
+  ((BASH_REMATCH[1] > major || (BASH_REMATCH[1] == major && ${BASH_REMATCH[2]:-0} >= ${minor:-0})))
+}
+
+# need_tool PACKAGE=VERSION PROGRAM...: only these programs go on PATH, or CMake would find the package's libraries.
+need_tool() {
+  local folder=build/tools/${1%=*} version=${1#*=} program
+  is_new_enough "$2" "$version" && return
+  [[ -s $folder/installed.txt ]] || say "there is no $2 $version or later on PATH, so it comes from conda-forge"
+  SKERRY_TOOLCHAIN_GB=1 packaging/toolchain/install.sh "$folder" <(echo "$1") </dev/null || return
+  mkdir -p "$folder/links"
+  for program in "${@:2}"; do
+    [[ -L $folder/links/$program ]] || ln -sf "../bin/$program" "$folder/links"
+  done
+  export PATH=$PWD/$folder/links:$PATH
+}
+
+need_tools() {
+  local group words
+  for group in "$@"; do
+    while read -ra words; do
+      # The platform works without its page.
+      need_tool "${words[@]}" || [[ $group == page ]] ||
+        fail "install ${words[1]} ${words[0]#*=} or later yourself, or follow the advice above"
+    done < <(sed -n "/^\[$group\]/,/^\[/s/^@//p" cmake/packages.txt)
+  done
+}
+
 install_with_conda() {
   local group
   for group in "$@"; do
@@ -108,7 +136,12 @@ need_packages() {
   toolchain=${toolchain:-$(default_toolchain)}
   case $toolchain in
     conda) install_with_conda "$@" ;;
-    system) if has_suitable_packages; then install_with_apt "$@"; fi ;;
+    system)
+      if has_suitable_packages; then
+        install_with_apt "$@"
+        need_tools "$@"
+      fi
+      ;;
     *) wrong_use "the toolchain must be system or conda, not $toolchain" ;;
   esac
   remember_toolchain 2>/dev/null || fail "cannot write to $PWD/build; check its owner and the free space"

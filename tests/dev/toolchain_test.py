@@ -28,8 +28,10 @@ class ToolchainTest(unittest.TestCase):
         shutil.copy(ROOT / "dev", self.clone)
         for name in BASIC_PROGRAMS:
             (self.folder / name).symlink_to(shutil.which(name))
-        for name in ("apt-get", "cmake", "clang++-19", "dpkg-query", "ninja"):
+        for name in ("apt-get", "clang++-19", "dpkg-query", "ninja"):
             self.program(name)
+        self.program("cmake", "echo cmake version 4.4.0")
+        self.program("node", "echo v26.0.0")
         self.program("nproc", "echo 2")
         self.program("id", "echo 0")
         self.program("df", "echo disk 0 0 99000000 1% /")
@@ -54,6 +56,24 @@ class ToolchainTest(unittest.TestCase):
             calls = self.build(system)
             self.assertRegex(calls, f"apt-get .* install .* libboost-{boost}-dev ")
             self.assertNotIn("micromamba", calls)
+
+    def test_a_tool_that_is_too_old_comes_from_conda_alone(self):
+        self.program("tool", "! command -v openssl")
+        links = f'for name in cmake openssl; do ln -s {self.folder}/tool "$2/bin/$name"; done'
+        self.program("micromamba", f"{CREATE}; {links}")
+        for version, is_too_old in (("3.25.1", True), ("4.3.9", True), ("4.10.0", False), ("5.0.0", False)):
+            self.program("cmake", f"echo cmake version {version}")
+            calls = self.build("debian 12")
+            self.assertEqual("/build/tools/cmake cmake=4.4\n" in calls, is_too_old, calls)
+            self.assertRegex(calls, f"(?m)^{'tool' if is_too_old else 'cmake'} --preset quick")
+            shutil.rmtree(self.clone / "build")
+
+    def test_without_an_installer_an_old_cmake_stops_the_build_and_an_old_node_does_not(self):
+        (self.folder / "micromamba").unlink()
+        self.program("node", "echo v18.20.4")
+        self.assertIn("cmake --preset quick", self.build("debian 12"))
+        self.program("cmake", "echo cmake version 3.25.1")
+        self.assertIn("install cmake 4.4 or later", self.build("debian 12", fails=True))
 
     def test_other_systems_and_users_without_root_get_conda(self):
         for system, user in (("rocky 9.4", 0), ("ubuntu 22.04", 0), ("debian 12", 1000)):
@@ -196,7 +216,7 @@ class ToolchainTest(unittest.TestCase):
     def test_a_second_build_waits_for_the_first(self) -> None:
         self.add_page("")
         for name in ("cmake", "ninja"):
-            self.program(name, "! flock -n build/quick.lock env")
+            self.program(name, "echo version 4.4; ! flock -n build/quick.lock env")
         self.build("debian 12")
         settings = [f"{name}={value}" for name, value in self.environment.items()]
         for name in ("page", "quick"):
@@ -212,7 +232,7 @@ class ToolchainTest(unittest.TestCase):
 
     def test_an_outdated_page_is_not_packaged(self) -> None:
         self.add_page("[ ! -e broken ]")
-        self.program("python3")
+        self.program("python3", "echo Python 3.15.0")
         self.build("debian 12")
         (self.clone / "web/broken").touch()
         done = subprocess.run([self.clone / "dev", "package"], env=self.environment, capture_output=True, timeout=60)

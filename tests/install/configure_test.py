@@ -50,7 +50,7 @@ class ConfigureTest(unittest.TestCase):
     def test_an_old_compiler_is_refused_with_what_to_install(self) -> None:
         script = self.folder / "check.cmake"
         script.write_text(f"include({ROOT}/cmake/compiler_check.cmake)\nmessage(${{skerry_problem}}.)")
-        for name, version, is_refused in (("GNU", 12, True), ("GNU", 14, False), ("Clang", 18, True)):
+        for name, version, is_refused in (("GNU", 15, True), ("GNU", 16, False), ("Clang", 18, True)):
             compiler = (f"-DCMAKE_CXX_COMPILER_ID={name}", f"-DCMAKE_CXX_COMPILER_VERSION={version}")
             done = subprocess.run(["cmake", *compiler, "-P", script], capture_output=True, text=True, check=True)
             self.assertEqual("apt-get install clang-19" in done.stderr, is_refused, done.stderr)

@@ -42,7 +42,7 @@ def fetch() -> None:
     if PROGRAM.is_file():
         return
     if shutil.which("go") is None:
-        sys.exit("cannot build Jaeger: install Go 1.24 or newer")
+        sys.exit("cannot build Jaeger: install Go 1.27 or newer")
     with tempfile.TemporaryDirectory(prefix="jaeger-") as folder:
         download = subprocess.run(["go", "mod", "download", "-json", f"github.com/jaegertracing/jaeger@{VERSION}"],
                                   cwd=folder, stdout=subprocess.PIPE, check=False)
@@ -63,7 +63,7 @@ def fetch() -> None:
                                 str(PROGRAM), "./cmd/conformance"],
                                cwd=source, env=dict(os.environ, CGO_ENABLED="0"), check=False)
         if built.returncode != 0:
-            sys.exit(f"cannot build Jaeger {VERSION}; it needs Go 1.24 or newer")
+            sys.exit(f"cannot build Jaeger {VERSION}; it needs Go 1.27 or newer")
 
 
 if __name__ == "__main__":

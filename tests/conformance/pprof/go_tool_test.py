@@ -61,6 +61,6 @@ class GoTool(Standalone):
 
 if __name__ == "__main__":
     if shutil.which("go") is None:
-        print("skipped: install golang-go")
+        print("skipped: install Go")
         sys.exit(running.SKIPPED)
     running.main()
