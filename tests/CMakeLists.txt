@@ -1,5 +1,5 @@
 # What needs more than one folder, and what looks at the repository itself.
-find_package(Python3 3.15 REQUIRED COMPONENTS Interpreter)
+find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
 
 add_subdirectory(compat)
 add_subdirectory(conformance)

@@ -232,7 +232,7 @@ class ToolchainTest(unittest.TestCase):
 
     def test_an_outdated_page_is_not_packaged(self) -> None:
         self.add_page("[ ! -e broken ]")
-        self.program("python3", "echo Python 3.15.0")
+        self.program("python3", "echo Python 3.14.0")
         self.build("debian 12")
         (self.clone / "web/broken").touch()
         done = subprocess.run([self.clone / "dev", "package"], env=self.environment, capture_output=True, timeout=60)

@@ -1,3 +1,3 @@
 module skerry/bench/async
 
-go 1.19
+go 1.27

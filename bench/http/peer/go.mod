@@ -1,3 +1,3 @@
 module skerry.dev/bench/peer
 
-go 1.19
+go 1.27

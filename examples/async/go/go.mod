@@ -1,3 +1,3 @@
 module skerry/examples/async
 
-go 1.19
+go 1.27

@@ -11,6 +11,9 @@
   <groupId>example</groupId>
   <artifactId>orders</artifactId>
   <version>1</version>
+  <properties>
+    <java.version>25</java.version>
+  </properties>
   <dependencyManagement>
     <dependencies>
       <dependency>

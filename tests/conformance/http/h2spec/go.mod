@@ -1,10 +1,18 @@
 module skerry.dev/conformance/h2spec
 
-go 1.19
+go 1.27
 
 require (
-	github.com/fatih/color v1.16.0
-	github.com/spf13/cobra v1.8.0
+	github.com/fatih/color v1.19.0
+	github.com/spf13/cobra v1.10.2
 	github.com/summerwind/h2spec v2.2.1+incompatible
-	golang.org/x/net v0.17.0
+	golang.org/x/net v0.65.0
+)
+
+require (
+	github.com/inconshreveable/mousetrap v1.1.0 // indirect
+	github.com/mattn/go-colorable v0.1.14 // indirect
+	github.com/mattn/go-isatty v0.0.20 // indirect
+	github.com/spf13/pflag v1.0.9 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 )

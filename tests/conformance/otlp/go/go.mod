@@ -1,6 +1,6 @@
 module skerry/conformance/otlp
 
-go 1.26.0
+go 1.27
 
 require (
 	go.opentelemetry.io/collector/component v1.66.0

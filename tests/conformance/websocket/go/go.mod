@@ -1,5 +1,5 @@
 module skerry/websocket-conformance
 
-go 1.19
+go 1.27
 
-require github.com/coder/websocket v1.8.12
+require github.com/coder/websocket v1.8.17
