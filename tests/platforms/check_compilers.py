@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Builds on Debian 13 with clang 19, with GCC 14, and for arm64. Debian 12 with clang 19 is what all other tests use.
+"""Builds on Debian 13 with clang 19, with GCC 16, and for arm64. Debian 12 with clang 19 is what all other tests use.
 
 The builds are in build/roots/NAME/build and continue where the last run ended. The core modules are optimised and
 tested. The programs are built with CMake's default flags, which do not optimise, to save time.
@@ -23,6 +23,8 @@ def builder(name: str) -> tuple[Root, list[str]]:
     """A root with the sources, and the packages that a build needs."""
     root = roots.cached(name, "trixie")
     root.shared[ROOT] = "/source"
+    root.add_cmake()
+    root.add_gcc()
     return root, [*root.run("/source/dev", "packages", "build").split(), "libnghttp2-dev", "g++", "python3"]
 
 
@@ -55,8 +57,8 @@ class Compilers(unittest.TestCase):
     def test_clang_19(self) -> None:
         self.check("clang", "-DCMAKE_CXX_COMPILER=clang++-19")
 
-    def test_gcc_14(self) -> None:
-        self.check("gcc", "-DCMAKE_CXX_COMPILER=g++-14", "-DSKERRY_WARNINGS_AS_ERRORS=ON")
+    def test_gcc_16(self) -> None:
+        self.check("gcc", "-DCMAKE_CXX_COMPILER=g++-16", "-DSKERRY_WARNINGS_AS_ERRORS=ON")
 
     def test_arm64(self) -> None:
         root, packages = builder("cross")

@@ -15,6 +15,8 @@ class GitUrl(unittest.TestCase):
         with roots.bare(suite) as root:
             root.shared[ROOT] = "/source"
             root.install(*root.run("/source/dev", "packages", "build").split(), "git", "g++", "python3")
+            root.add_cmake()
+            root.add_gcc()
             shutil.copy(PROGRAMS / "skerry", root.path / "usr/bin")
             root.run("git", "config", "--global", "safe.directory", "*")
             commit = run("git", "rev-parse", "HEAD", cwd=ROOT).strip()
@@ -25,4 +27,4 @@ class GitUrl(unittest.TestCase):
         self.check("bookworm", "clang++-19")
 
     def test_gcc_on_debian_13(self):
-        self.check("trixie", "g++-14")
+        self.check("trixie", "g++-16")

@@ -57,7 +57,8 @@ class Managers(unittest.TestCase):
             triplet.write("set(VCPKG_BUILD_TYPE release)\n"
                           "set(VCPKG_CMAKE_CONFIGURE_OPTIONS -DCMAKE_CXX_FLAGS_RELEASE=)\n")
         variables = ("env", "CC=clang-19", "CXX=clang++-19", f"VCPKG_ROOT={vcpkg}", "VCPKG_FORCE_SYSTEM_BINARIES=1",
-                     "VCPKG_DISABLE_METRICS=1", "VCPKG_BINARY_SOURCES=clear", f"PATH=/usr/bin:{TOOLS}/bin")
+                     "VCPKG_DISABLE_METRICS=1", "VCPKG_BINARY_SOURCES=clear",
+                     f"PATH={Path(shutil.which('cmake')).resolve().parent}:/usr/bin:{TOOLS}/bin")
         run(*variables, "vcpkg", "install", "skerry", "--enforce-port-checks", "--no-downloads",
             f"--overlay-ports={self.clone}/packaging/vcpkg", f"--overlay-ports={self.folder}/ports")
         shutil.rmtree(self.clone)
@@ -70,7 +71,9 @@ class Managers(unittest.TestCase):
 
     def test_the_steps_of_the_dev_container_give_a_system_that_builds(self) -> None:
         settings = json.loads((self.clone / ".devcontainer/devcontainer.json").read_text())
-        with roots.bare("bookworm") as root:
+        with roots.with_micromamba("bookworm") as root:
+            # The Dockerfile makes its own user, and micromamba stands for the feature in the settings.
+            root.run("userdel", "--remove", "user")
             for line in (self.clone / ".devcontainer/Dockerfile").read_text().replace("\\\n", "").splitlines():
                 step, _, rest = line.partition(" ")
                 if step == "COPY":
@@ -84,4 +87,4 @@ class Managers(unittest.TestCase):
             root.shared[self.clone] = "/workspace"
             root.run("chown", "-R", settings["remoteUser"], "/workspace")
             root.run("su", "-", settings["remoteUser"], "-c",
-                     f"cd /workspace && {settings['postCreateCommand']} && ninja -C build/debug -j2 skerry_base")
+                     f"cd /workspace && {settings['postCreateCommand']} && ls build/debug/skerry/base/*.a")

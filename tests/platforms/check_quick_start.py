@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Types the README's commands into a clone of the last commit, on a bare Debian 12. They use the default ports."""
+"""Types the README's commands into a clone of the last commit, on a bare Debian 12 with micromamba. They use the
+default ports."""
 
 import contextlib
 import os
@@ -41,7 +42,7 @@ def until_ctrl_c(root: Root, script: str) -> Iterator[None]:
 
 class QuickStart(unittest.TestCase):
     def test_the_commands_print_what_the_readme_shows(self) -> None:
-        with roots.bare("bookworm") as root, contextlib.ExitStack() as server:
+        with roots.with_micromamba("bookworm") as root, contextlib.ExitStack() as server:
             run("git", "clone", ROOT, root.path / CLONE)
             # So that npm trusts the same servers as on the machine.
             shutil.copytree(f"/{LOCAL_CERTIFICATES}", root.path / LOCAL_CERTIFICATES, dirs_exist_ok=True)

@@ -14,7 +14,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "packaging"))
 from commands import ROOT, debian_repositories, run  # noqa: E402
 
 SUITES = ("bookworm", "trixie")
-ENVIRONMENT = ("PATH=/usr/sbin:/usr/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C.UTF-8")
+ENVIRONMENT = ("PATH=/usr/local/bin:/usr/sbin:/usr/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C.UTF-8")
 
 
 class Root:
@@ -40,6 +40,30 @@ class Root:
     def install(self, *packages: str) -> None:
         self.run("apt-get", "update")
         self.run("apt-get", "install", "--yes", "--no-install-recommends", *packages)
+
+    def share_tool(self, package: str) -> Path:
+        """Shares a package of conda-forge, which the machine keeps between runs, and returns its folder."""
+        folder = ROOT / "build/tools" / package.partition("=")[0]
+        with tempfile.NamedTemporaryFile("w", buffering=1) as wanted:
+            print(package, file=wanted)
+            run(ROOT / "packaging/toolchain/install.sh", folder, wanted.name)
+        self.shared[folder] = str(folder)
+        return folder
+
+    def add_cmake(self) -> None:
+        """Debian's CMake is too old for Skerry's own build."""
+        folder = self.share_tool("cmake=4.4")
+        self.run("ln", "-sf", folder / "bin/cmake", folder / "bin/ctest", "/usr/local/bin")
+
+    def add_gcc(self) -> None:
+        """Adds g++-16, which Debian lacks, for use with Debian's libraries."""
+        folder = self.share_tool("gxx_impl_linux-64=16")
+        libraries = "/usr/lib/x86_64-linux-gnu"
+        program = self.path / "usr/local/bin/g++-16"
+        program.write_text(f"#!/bin/sh\nexec {folder}/bin/x86_64-conda-linux-gnu-g++ --sysroot=/ -B{libraries} "
+                           "-idirafter /usr/include/x86_64-linux-gnu "
+                           f'-Wl,-rpath,{folder}/lib,-rpath-link,{libraries} "$@"\n')
+        program.chmod(0o755)
 
 
 def cached(name: str, suite: str) -> Root:

@@ -10,7 +10,6 @@ import json
 import os
 import pathlib
 import re
-import shutil
 import tempfile
 from typing import Any
 
@@ -43,8 +42,8 @@ def start_opensearch(folder: pathlib.Path, port: int, transport_port: int) -> ru
     if user:
         for path in (folder, folder / "config"):
             os.chown(path, user, user)
-    # It needs the security manager, which the Java that comes with the package no longer has.
-    java_home = pathlib.Path(shutil.which("java") or "java").resolve().parents[1]
+    # It needs the security manager, which Java 24 and later no longer have, so it gets Debian's Java.
+    java_home = min(pathlib.Path("/usr/lib/jvm").glob("java-[0-9][0-9]-openjdk-*"))
     variables = {"PATH": os.environ["PATH"], "OPENSEARCH_JAVA_HOME": str(java_home),
                  "OPENSEARCH_PATH_CONF": str(folder / "config"), "OPENSEARCH_TMPDIR": str(folder)}
     return running.Process([home / "bin" / "opensearch"], limit=START_SECONDS, env=variables, user=user, group=user,
