@@ -8,14 +8,16 @@ const { OTLPTraceExporter } = require("@opentelemetry/exporter-trace-otlp-http")
 const { detectResources, envDetector } = require("@opentelemetry/resources");
 const { BatchLogRecordProcessor, LoggerProvider } = require("@opentelemetry/sdk-logs");
 const { MeterProvider, PeriodicExportingMetricReader } = require("@opentelemetry/sdk-metrics");
-const { BasicTracerProvider, BatchSpanProcessor } = require("@opentelemetry/sdk-trace-base");
+const { BatchSpanProcessor, TracerProvider } = require("@opentelemetry/sdk-trace");
 
 const WARN = 13;
 const resource = detectResources({ detectors: [envDetector] });
-const traces = new BasicTracerProvider({ resource, spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter())] });
+const spans = new BatchSpanProcessor({ exporter: new OTLPTraceExporter() });
+const traces = new TracerProvider({ resource, spanProcessors: [spans] });
 const reader = new PeriodicExportingMetricReader({ exporter: new OTLPMetricExporter() });
 const metrics = new MeterProvider({ resource, readers: [reader] });
-const logs = new LoggerProvider({ resource, processors: [new BatchLogRecordProcessor(new OTLPLogExporter())] });
+const records = new BatchLogRecordProcessor({ exporter: new OTLPLogExporter() });
+const logs = new LoggerProvider({ resource, processors: [records] });
 
 const span = traces.getTracer("conformance").startSpan("checkout");
 const meter = metrics.getMeter("conformance");
