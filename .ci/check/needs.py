@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 TEST_CASE = re.compile(r"^\s*(?:TEST|TEST_F|TEST_P|TYPED_TEST)\(\s*(\w+),\s*(\w+)", re.MULTILINE)
-CTEST_CALL = re.compile(r"^(add_test|set_tests_properties)\((?:\[=+\[)?([^\s\]]+)(.*)", re.MULTILINE)
+CTEST_CALL = re.compile(r'^(add_test|set_tests_properties)\("([^"]+)"(.*)', re.MULTILINE)
 # What a test needs if it is given the whole directory of programs. ./dev builds `page`, the dashboard's page.
 END_TO_END = {"e2e_programs", "page"}
 
