@@ -100,7 +100,8 @@ class TwoInstances(on_events.WithShop):
         """Nobody can take over from a stopped process that has SQLite's write lock, so the test holds it meanwhile."""
         with contextlib.ExitStack() as locks:
             for service in CONSUMERS:
-                database = sqlite3.connect(f"{self.shop.data}/services/{service}/{service}.db", running.LIMIT_SECONDS)
+                path = f"{self.shop.data}/services/{service}/{service}.db"
+                database = sqlite3.connect(path, timeout=running.LIMIT_SECONDS)
                 locks.enter_context(contextlib.closing(database)).execute("begin immediate")
             with on_events.stopped(pids):
                 wait_until("every thread has stopped", lambda: all(

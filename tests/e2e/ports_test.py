@@ -65,7 +65,8 @@ class Ports(Project):
         key = uuid.uuid4().hex
         answer = self.dev.request("POST", "/moody", {"key": key}, {"traceparent": f"00-{key}-{key[:16]}-01"})
         self.assertLess(answer.status, 300, self.dev.output())
-        with contextlib.closing(sqlite3.connect(self.dev.data / "services/listener/listener.db", LIMIT_SECONDS)) as db:
+        path = self.dev.data / "services/listener/listener.db"
+        with contextlib.closing(sqlite3.connect(path, timeout=LIMIT_SECONDS)) as db:
             wait_until("the event arrives", lambda: db.execute("select 1 from seen where key = ?", [key]).fetchall())
         wait_until("the spans arrive", lambda: {"gateway", "moody"} <= {
             process["serviceName"] for trace in self.api(f"/api/traces/{key}").get("data") or []
