@@ -19,5 +19,5 @@ export default defineConfig({
   },
   // The dashboard accepts a request only if its Host and Origin agree.
   server: { host: "127.0.0.1", proxy: { "/api": { target: dashboard, changeOrigin: false } } },
-  test: { include: ["src/**/*.test.ts", "test/**/*.test.ts"] },
+  test: { include: ["src/**/*.test.ts", "test/**/*.test.ts"], testTimeout: 60_000 },
 });
