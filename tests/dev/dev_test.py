@@ -46,7 +46,7 @@ class DevTest(unittest.TestCase):
             if line.startswith("["):
                 group = groups.setdefault(line.strip("[]"), [])
             elif line and not line.startswith("#"):
-                self.assertRegex(line, r"^[a-z0-9][a-z0-9.+-]*$")
+                self.assertRegex(line, r"^([a-z0-9][a-z0-9.+-]*|@[a-z-]+=\d+(\.\d+)?( [a-z0-9]+)+)$")
                 group.append(line)
         for name, members in groups.items():
             self.assertEqual(members, sorted(set(members)), name)

@@ -14,7 +14,8 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "packaging"))
 from commands import ROOT, debian_repositories, run  # noqa: E402
 
 SUITES = ("bookworm", "trixie")
-ENVIRONMENT = ("PATH=/usr/local/bin:/usr/sbin:/usr/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C.UTF-8")
+ENVIRONMENT = ("PATH=/usr/local/bin:/usr/sbin:/usr/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive",
+               "LC_ALL=C.UTF-8")
 
 
 class Root:
