@@ -247,7 +247,7 @@ TEST(Listener, workers_share_a_port_and_each_accepts_for_itself) {
   Result<int> served = runtime.run([]() -> Task<int> {
     ListenAddress bound = co_await bind_listen_address(*Address::from_ip("127.0.0.1", 0));
     std::atomic<int> accepted = 0;
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       for (std::size_t i = 0; i < 2; ++i) {
         scope.go_on(Runtime::current().worker(i), [&]() -> Task<> {
           std::unique_ptr<Listener> listener = co_await Listener::open(bound);

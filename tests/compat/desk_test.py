@@ -21,7 +21,7 @@ def part_like(found, expected):
     if isinstance(found, dict) and isinstance(expected, dict):
         return {key: part_like(found.get(key), value) for key, value in expected.items()}
     if isinstance(found, list) and isinstance(expected, list) and len(found) == len(expected):
-        return list(map(part_like, found, expected))
+        return list(map(part_like, found, expected, strict=True))
     return found
 
 

@@ -89,7 +89,7 @@ TEST_F(Rebalance, waits_for_handlers_that_commit_during_the_revocation) {
     first->confirm(revoked);
     // The partition's current owner resumes after the commit; the other member receives nothing.
     Record record;
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> {
         record = co_await next_record(first);
         scope.cancel();
@@ -112,7 +112,7 @@ TEST_F(Rebalance, proceeds_without_confirmation_after_timeout) {
     co_await next_event<Assigned>(first);
     auto second = co_await Consumer::create(options());
     const Revoked revoked = co_await next_event<Revoked>(first);
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> { return confirm_all(second); });
       co_await eventually([&] { return second->assignment().size() == 2; });
       scope.cancel();
