@@ -270,7 +270,7 @@ Task<> AcmeCertificates::order_unless_done(std::string name) {
   if (!settings_.dns_command.value.empty()) timeout += kDnsCommandTimeout + settings_.dns_delay;
   Result<> ordered = co_await with_timeout(timeout, order(name, std::move(account))).result();
   if (!ordered && ordered.error().code() == Code::kCancelled) co_await ordered.error();
-  if (!ordered) note_failure(name, ordered.error());
+  if (!ordered) co_await note_failure(name, ordered.error());
   co_await synchronize(name);
   co_await shared_->put(entry_of(name, ".failure"), to_json(state_of(name).failure));
   co_await shared_->put(kChallengeEntry, "{}");
@@ -305,7 +305,7 @@ Task<auth::Key> AcmeCertificates::account_key() {
   co_return std::move(key);
 }
 
-void AcmeCertificates::note_failure(const std::string& name, const Error& error) {
+Task<> AcmeCertificates::note_failure(std::string name, Error error) {
   const std::uint32_t count = state_of(name).failure.count + 1;
   // retry_after() would cut it to an hour, and a CA's limits last longer.
   std::string_view seconds = error.detail(kRetryAfterDetail);
@@ -315,7 +315,10 @@ void AcmeCertificates::note_failure(const std::string& name, const Error& error)
   const auto pause = std::chrono::ceil<std::chrono::milliseconds>(
       std::max(usual, std::chrono::nanoseconds(std::min<std::chrono::seconds>(asked, kMaxRequestedPause))));
   const std::int64_t now = acme_time();
-  change(name, [&](Host& host) { host.failure = {count, now, now + pause.count(), error.message()}; });
+  const AcmeFailure failure{count, now, now + pause.count(), error.message()};
+  // Stored before it shows, so that a restart in response keeps the pause. The caller reports a store that fails.
+  (void)co_await shared_->put(entry_of(name, ".failure"), to_json(failure)).result();
+  change(name, [&](Host& host) { host.failure = failure; });
   log::error("cannot obtain a certificate",
              {{"host", name}, {"error", error.message()}, {"next_attempt", acme_time_text(system_now() + pause)}});
 }

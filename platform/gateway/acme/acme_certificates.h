@@ -105,7 +105,7 @@ class AcmeCertificates final : public Component {
   Task<> order(std::string name, auth::Key account);
   Task<auth::Key> account_key();
   void note_storage(const std::string& name, std::string Host::* problem, const Result<>& outcome);
-  void note_failure(const std::string& name, const Error& error);
+  Task<> note_failure(std::string name, Error error);
 
   const AcmeSettings settings_;
   std::shared_ptr<net::TlsClient> tls_;
