@@ -24,8 +24,9 @@ def builder(name: str) -> tuple[Root, list[str]]:
     root = roots.cached(name, "trixie")
     root.shared[ROOT] = "/source"
     root.add_cmake()
+    root.add_python()
     root.add_gcc()
-    return root, [*root.run("/source/dev", "packages", "build").split(), "libnghttp2-dev", "g++", "python3"]
+    return root, [*root.run("/source/dev", "packages", "build").split(), "libnghttp2-dev", "g++"]
 
 
 def build(root: Root, name: str, targets: list[str], *options: str) -> None:

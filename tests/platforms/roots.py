@@ -56,6 +56,10 @@ class Root:
         folder = self.share_tool("cmake=4.4")
         self.run("ln", "-sf", folder / "bin/cmake", folder / "bin/ctest", "/usr/local/bin")
 
+    def add_python(self) -> None:
+        """Debian's Python is too old for Skerry's tests."""
+        self.run("ln", "-sf", self.share_tool("python=3.14") / "bin/python3", "/usr/local/bin")
+
     def add_gcc(self) -> None:
         """Adds g++-16, which Debian lacks, for use with Debian's libraries."""
         folder = self.share_tool("gxx_impl_linux-64=16")
