@@ -1,5 +1,4 @@
 # Benchmarks, each against a peer that runs in the same benchmark. ./dev bench NAME builds and starts bench_NAME.
-find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
 add_library(skerry_bench_support STATIC support/http_load.cc support/nginx.cc support/process.cc support/report.cc)
 target_include_directories(skerry_bench_support PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(skerry_bench_support PUBLIC skerry::base fmt::fmt)

@@ -24,3 +24,12 @@ if(skerry_missing)
   skerry_name_missing()
   message(FATAL_ERROR "${skerry_problem}")
 endif()
+if(SKERRY_BUILD_TESTS OR SKERRY_BUILD_BENCHMARKS)
+  # The interpreter for which ./dev installs packages, and not the newest one.
+  set(Python3_FIND_UNVERSIONED_NAMES FIRST)
+  find_package(Python3 3.14 QUIET COMPONENTS Interpreter)
+  if(NOT Python3_FOUND)
+    message(FATAL_ERROR " Skerry's tests and benchmarks need Python 3.14; put it on PATH, or configure with "
+      "-DSKERRY_BUILD_TESTS=OFF -DSKERRY_BUILD_BENCHMARKS=OFF")
+  endif()
+endif()

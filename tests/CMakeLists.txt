@@ -1,6 +1,4 @@
 # What needs more than one folder, and what looks at the repository itself.
-find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
-
 add_subdirectory(compat)
 add_subdirectory(conformance)
 add_subdirectory(dev)

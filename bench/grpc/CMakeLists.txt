@@ -22,7 +22,6 @@ target_include_directories(bench_grpc_peer_client PRIVATE ${PROJECT_SOURCE_DIR})
 target_include_directories(bench_grpc_peer_client SYSTEM PRIVATE ${peer_out})
 target_link_libraries(bench_grpc_peer_client PRIVATE gRPC::grpc++ protobuf::libprotobuf fmt::fmt)
 
-find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
 set(go_peer ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/bench_grpc_go_peer)
 add_custom_command(
   OUTPUT ${go_peer}

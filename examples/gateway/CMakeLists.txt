@@ -3,7 +3,6 @@ target_link_libraries(own-gateway PRIVATE skerry::gateway)
 skerry_use_pch(own-gateway)
 
 if(SKERRY_BUILD_TESTS)
-  find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
   add_test(NAME own_gateway.gateway_test.py
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/gateway_test.py $<TARGET_FILE:own-gateway>
       $<TARGET_FILE:skerry>)

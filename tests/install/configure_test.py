@@ -47,6 +47,11 @@ class ConfigureTest(unittest.TestCase):
         hidden = ("-DCMAKE_DISABLE_FIND_PACKAGE_spdlog=ON", "-DCMAKE_DISABLE_FIND_PACKAGE_SQLite3=ON")
         self.assertIn("apt-get install libspdlog-dev libsqlite3-dev\n", self.configure(ROOT, *hidden, succeeds=False))
 
+    def test_only_the_tests_need_python_and_the_message_says_so(self) -> None:
+        hidden = "-DCMAKE_DISABLE_FIND_PACKAGE_Python3=ON"
+        (advice,) = re.findall("need Python 3.14; .* configure with (.+)", self.configure(ROOT, hidden, succeeds=False))
+        self.configure(ROOT, hidden, *advice.split())
+
     def test_an_old_compiler_is_refused_with_what_to_install(self) -> None:
         script = self.folder / "check.cmake"
         script.write_text(f"include({ROOT}/cmake/compiler_check.cmake)\nmessage(${{skerry_problem}}.)")

@@ -6,7 +6,6 @@ skerry_library(test_support
 
 if(SKERRY_BUILD_TESTS)
   add_executable(old_kernel old_kernel.cc)
-  find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
   add_test(NAME support.processes_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/processes_test.py)
   set_tests_properties(support.processes_test PROPERTIES TIMEOUT 180)
 endif()
