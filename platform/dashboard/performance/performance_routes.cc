@@ -168,9 +168,9 @@ Task<ResourceList> read_resources(QueryProxy* query, PeriodQuery asked) {
   co_return list;
 }
 
-template <class Report>
-Task<http::Response> answer_with(Task<Report> (*read)(QueryProxy*, PeriodQuery), QueryProxy* query,
-                                 http::Request request) {
+// In a unity build, GCC 16 crashes if the frame holds a pointer to a function that returns a type of this file.
+template <auto read>
+Task<http::Response> answer_with(QueryProxy* query, http::Request request) {
   PeriodQuery asked = co_await PeriodQuery::of(request, kPerformancePeriod);
   co_return http::json(to_json(co_await read(query, std::move(asked))));
 }
@@ -179,13 +179,13 @@ Task<http::Response> answer_with(Task<Report> (*read)(QueryProxy*, PeriodQuery),
 
 void PerformanceRoutes::add_routes(http::Routes& routes) {
   routes.get("/api/performance/operations",
-             [this](http::Request request) { return answer_with(read_operations, &query_, std::move(request)); });
+             [this](http::Request request) { return answer_with<read_operations>(&query_, std::move(request)); });
   routes.get("/api/performance/requests",
-             [this](http::Request request) { return answer_with(read_request_figures, &query_, std::move(request)); });
+             [this](http::Request request) { return answer_with<read_request_figures>(&query_, std::move(request)); });
   routes.get("/api/performance/statements",
-             [this](http::Request request) { return answer_with(read_statements, &query_, std::move(request)); });
+             [this](http::Request request) { return answer_with<read_statements>(&query_, std::move(request)); });
   routes.get("/api/performance/resources",
-             [this](http::Request request) { return answer_with(read_resources, &query_, std::move(request)); });
+             [this](http::Request request) { return answer_with<read_resources>(&query_, std::move(request)); });
 }
 
 }  // namespace skerry::platform::dashboard
