@@ -31,7 +31,7 @@ def builder(name: str) -> tuple[Root, list[str]]:
 
 def build(root: Root, name: str, targets: list[str], *options: str) -> None:
     root.run("cmake", "-S", "/source", "-B", f"/build/{name}", "-GNinja", "-DSKERRY_UNITY_BUILD=ON", *options)
-    root.run("ninja", "-C", f"/build/{name}", JOBS, "-k0", *targets)
+    root.run("ninja", "-C", f"/build/{name}", JOBS, "-k0", "--quiet", *targets)
 
 
 def check_core(root: Root, toolchain: str, *options: str) -> None:
