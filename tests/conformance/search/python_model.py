@@ -2,6 +2,7 @@
 """The model of SEARCH_MODEL with Hugging Face's tokenizer, and `app`, which serves it with FastAPI."""
 
 import os
+import pathlib
 
 import fastapi
 import numpy
@@ -9,8 +10,21 @@ import onnxruntime
 import tokenizers
 
 FOLDER = os.environ["SEARCH_MODEL"]
-tokenizer = tokenizers.BertWordPieceTokenizer(f"{FOLDER}/vocab.txt")
-tokenizer.enable_truncation(256)
+VOCABULARY = pathlib.Path(FOLDER, "vocab.txt")
+
+
+def bert_tokenizer() -> tokenizers.CompiledTokenizer:
+    words = VOCABULARY.read_text(encoding="utf-8").split("\n")
+    bert = tokenizers.Tokenizer(tokenizers.models.WordPiece(VOCABULARY, max_input_chars_per_word=100))
+    bert.normalizer = tokenizers.normalizers.BertNormalizer()
+    bert.pre_tokenizer = tokenizers.pre_tokenizers.BertPreTokenizer()
+    bert.post_processor = tokenizers.processors.TemplateProcessing(
+        [{"ids": [words.index("[CLS]")]}, {"seq": "A"}, {"ids": [words.index("[SEP]")]}])
+    bert.truncation = tokenizers.Truncation(256)
+    return bert.compile()
+
+
+tokenizer = bert_tokenizer()
 options = onnxruntime.SessionOptions()
 options.intra_op_num_threads = 1
 session = onnxruntime.InferenceSession(f"{FOLDER}/onnx/model.onnx", options)
