@@ -127,6 +127,18 @@ install_with_conda() {
   . build/toolchain/activate
 }
 
+# conda-forge's Node.js knows only the public CAs, even with --use-system-ca, so npm would refuse a company's proxy.
+share_authorities_with_node() {
+  local file
+  [[ -z ${NODE_EXTRA_CA_CERTS:-} ]] || return 0
+  for file in "${SSL_CERT_FILE:-}" /etc/ssl/certs/ca-certificates.crt \
+    /etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem /etc/ssl/ca-bundle.pem; do
+    [[ -r $file ]] || continue
+    export NODE_EXTRA_CA_CERTS=$file
+    return
+  done
+}
+
 remember_toolchain() {
   mkdir -p build && echo "$toolchain" >"$TOOLCHAIN_CHOICE.$$" && mv -f "$TOOLCHAIN_CHOICE.$$" "$TOOLCHAIN_CHOICE"
 }
@@ -145,6 +157,7 @@ need_packages() {
     *) wrong_use "the toolchain must be system or conda, not $toolchain" ;;
   esac
   remember_toolchain 2>/dev/null || fail "cannot write to $PWD/build; check its owner and the free space"
+  share_authorities_with_node
   # ccache and npm fail unless they can write their caches.
   if [[ ! -w ~ ]]; then
     export XDG_CACHE_HOME=${XDG_CACHE_HOME:-$PWD/build/cache}

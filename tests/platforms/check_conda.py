@@ -9,7 +9,7 @@ from programs import DEV_OPTIONS, endpoints_of, request, serving
 from roots import ROOT, Root, run
 
 USER = "1000:1000"
-IN_CLONE = "export HOME=/home/user NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt; cd ~/skerry; "
+IN_CLONE = "export HOME=/home/user; cd ~/skerry; "
 
 
 @contextlib.contextmanager
