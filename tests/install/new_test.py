@@ -178,7 +178,8 @@ class NewTest(Projects):
                    "DEPS greeter_api skerry::service_events TEST_DEPS greeter_lib)")
         self.command(project, *CONFIGURE_CACHED)
         self.command(project, "cmake", "--build", "--preset", "debug", "--parallel", "2")
-        self.assertIn("0 tests failed out of 3", self.command(project, "ctest", "--preset", "debug", "-R", "_test"))
+        self.assertRegex(self.command(project, "ctest", "--preset", "debug", "-R", "_test"),
+                         r"100% tests passed.* out of 3\n")
         programs = self.folder / "prefix/bin"
         with Running(project / "skerry.yaml", programs, ["--watch"], environment=self.environment) as dev:
             def expect_mail(name: str) -> None:
