@@ -47,7 +47,9 @@ class MysqlServer:
         self.url = f"{kind}://shop:{self.password}@127.0.0.1:{self.port}"
         self.directory = tempfile.TemporaryDirectory(prefix="skerry-mysql-")
         self.folder = pathlib.Path(self.directory.name)
-        self.basics = ["--no-defaults", f"--datadir={self.folder}/data", *(["--user=root"] if os.getuid() == 0 else [])]
+        # A MariaDB that starts deletes all temporary tables in its tmpdir, also those of another one that is installing.
+        self.basics = ["--no-defaults", f"--datadir={self.folder}/data", f"--tmpdir={self.folder}",
+                       *(["--user=root"] if os.getuid() == 0 else [])]
 
     def __enter__(self) -> typing.Self:
         certify = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=test", "-addext",
@@ -73,7 +75,7 @@ class MysqlServer:
         tls = [f"--ssl-{name}={self.folder}/tls.{ending}" for name, ending in files.items()]
         self.process = processes.Process(
             [PROGRAMS[self.kind][0], *self.basics, f"--port={self.port}", f"--socket={self.folder}/socket",
-             f"--tmpdir={self.folder}", *SETTINGS, *OWN_SETTINGS[self.kind], *self.logging, *flags,
+             *SETTINGS, *OWN_SETTINGS[self.kind], *self.logging, *flags,
              *(tls if self.has_tls else ["--tls-version=" if self.kind == "mysql" else "--skip-ssl"])])
         self.process.wait_for("ready for connections")
 
