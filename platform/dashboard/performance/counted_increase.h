@@ -12,10 +12,11 @@ namespace skerry::platform::dashboard {
 
 /// increase() extrapolates to the edges of its window, which adds up to a half to a young series. So it serves only for
 /// counters that were reset. The others grew from their last value before the window, or else from their first within.
+/// Both parts ask for the resets, because a series that is stored during the query is seen only by the later one.
 inline std::string counted_increase(const std::string& selector, std::chrono::seconds window) {
   return fmt::format(
       "(max_over_time({0}[{1}s]) - ({0} offset {1}s <= min_over_time({0}[{1}s]) or min_over_time({0}[{1}s])) "
-      "and resets({0}[{1}s]) == 0) or increase({0}[{1}s])",
+      "and resets({0}[{1}s]) == 0) or (increase({0}[{1}s]) and resets({0}[{1}s]) > 0)",
       selector, window.count());
 }
 
