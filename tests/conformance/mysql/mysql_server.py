@@ -47,7 +47,7 @@ class MysqlServer:
         self.url = f"{kind}://shop:{self.password}@127.0.0.1:{self.port}"
         self.directory = tempfile.TemporaryDirectory(prefix="skerry-mysql-")
         self.folder = pathlib.Path(self.directory.name)
-        # A MariaDB that starts deletes all temporary tables in its tmpdir, also those of another one that is installing.
+        # A MariaDB that starts deletes all temporary tables in its tmpdir, also those of other servers.
         self.basics = ["--no-defaults", f"--datadir={self.folder}/data", f"--tmpdir={self.folder}",
                        *(["--user=root"] if os.getuid() == 0 else [])]
 
