@@ -127,16 +127,15 @@ install_with_conda() {
   . build/toolchain/activate
 }
 
-# conda-forge's Node.js knows only the public CAs, even with --use-system-ca, so npm would refuse a company's proxy.
-share_authorities_with_node() {
-  local file
-  [[ -z ${NODE_EXTRA_CA_CERTS:-} ]] || return 0
-  for file in "${SSL_CERT_FILE:-}" /etc/ssl/certs/ca-certificates.crt \
-    /etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem /etc/ssl/ca-bundle.pem; do
-    [[ -r $file ]] || continue
-    export NODE_EXTRA_CA_CERTS=$file
-    return
+# conda-forge's Node.js knows only the public CAs, even with NODE_USE_SYSTEM_CA, so behind a company's proxy npm would
+# fail with SELF_SIGNED_CERT_IN_CHAIN. Node.js itself warns of a file that it cannot read.
+set_node_ca_bundle() {
+  local bundle=${NODE_EXTRA_CA_CERTS:-${SSL_CERT_FILE:-}} file
+  for file in /etc/ssl/certs/ca-certificates.crt /etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem \
+    /etc/ssl/ca-bundle.pem; do
+    [[ -n $bundle || ! -r $file ]] || bundle=$file
   done
+  [[ -z $bundle ]] || export NODE_EXTRA_CA_CERTS=$bundle
 }
 
 remember_toolchain() {
@@ -157,7 +156,7 @@ need_packages() {
     *) wrong_use "the toolchain must be system or conda, not $toolchain" ;;
   esac
   remember_toolchain 2>/dev/null || fail "cannot write to $PWD/build; check its owner and the free space"
-  share_authorities_with_node
+  set_node_ca_bundle
   # ccache and npm fail unless they can write their caches.
   if [[ ! -w ~ ]]; then
     export XDG_CACHE_HOME=${XDG_CACHE_HOME:-$PWD/build/cache}

@@ -198,20 +198,19 @@ class ToolchainTest(unittest.TestCase):
             (self.folder / name).symlink_to(shutil.which(name))
         self.program("npm", f"mkdir -p dist; : >dist/index.html; {npm}")
 
-    def test_npm_trusts_the_authorities_of_the_system_unless_a_variable_names_others(self) -> None:
+    def test_npm_trusts_the_ca_bundle_of_the_system_unless_a_variable_names_another(self) -> None:
         seen, proxy, own = (self.folder / name for name in ("seen", "proxy.pem", "own.pem"))
         self.add_page(f"printenv NODE_EXTRA_CA_CERTS >{seen}")
-        proxy.touch()
 
-        def authorities(**variables) -> Path:
+        def ca_bundle(**variables) -> Path:
             self.environment |= variables
             shutil.rmtree(self.clone / "web/dist", ignore_errors=True)
             self.build("debian 12")
             return Path(seen.read_text().strip())
 
-        self.assertIn(b"BEGIN CERTIFICATE", authorities().read_bytes())
-        self.assertEqual(authorities(SSL_CERT_FILE=proxy), proxy)
-        self.assertEqual(authorities(NODE_EXTRA_CA_CERTS=own), own)
+        self.assertIn(b"BEGIN CERTIFICATE", ca_bundle().read_bytes())
+        self.assertEqual(ca_bundle(SSL_CERT_FILE=proxy), proxy)
+        self.assertEqual(ca_bundle(NODE_EXTRA_CA_CERTS=own), own)
 
     def test_cdpath_leads_into_no_other_project(self) -> None:
         self.add_page("")

@@ -10,7 +10,7 @@
 
 namespace skerry::platform::dashboard {
 
-/// increase() extrapolates to the edges of its window, which adds up to a half to a young series. So it serves only for
+/// increase() extrapolates to the edges of its window, which can double a young series' count. So it serves only for
 /// counters that were reset. The others grew from their last value before the window, or else from their first within.
 /// Both parts ask for the resets, because a series that is stored during the query is seen only by the later one.
 inline std::string counted_increase(const std::string& selector, std::chrono::seconds window) {
