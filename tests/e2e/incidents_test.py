@@ -95,13 +95,19 @@ class Incidents(InChromium):
         [cls.leaking_instance] = cls.dev.instances("reviews")
         for _ in range(30):
             assert cls.dev.request("GET", "/api/reviews/thumbnail").status == 200
-        wait_until("a stored heap profile", lambda: "remember_thumbnail" in cls.profile("heap"), interval=0.2)
-        wait_until("a stored CPU profile", lambda: cls.dev.request("GET", "/api/reviews/similar")
-                   and "rank_by_similarity" in cls.profile("cpu"))
+        wait_until("a stored heap profile", lambda: "remember_thumbnail" in str(cls.profile("heap")), interval=0.2)
+
+        def has_burnt_a_second() -> bool:
+            """The page lists five functions, and under a sanitizer more than five outweigh a single request."""
+            assert cls.dev.request("GET", "/api/reviews/similar").status == 200
+            return any(one["name"] == "reviews::rank_by_similarity" and one["self"] >= 1e9
+                       for one in cls.profile("cpu")["top"])
+
+        wait_until("a stored CPU profile", has_burnt_a_second)
 
     @classmethod
-    def profile(cls, kind: str) -> str:
-        return str(cls.api(f"profiles?service=reviews&format=top&kind={kind}"))
+    def profile(cls, kind: str):
+        return cls.api(f"profiles?service=reviews&format=top&kind={kind}")
 
     def follow(self, *links: tuple[str, str]) -> chromium.Page:
         """From the first page, clicks the link with each text, in the part of the page with that title."""
