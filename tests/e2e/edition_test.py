@@ -5,6 +5,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from memory import is_sanitized
 from projects import Project, script
 from running import LIMIT_SECONDS, ROOT, EndToEnd, clean_environment, main, wait_until
 from supervision import app
@@ -113,12 +114,12 @@ class Editions(Project):
 class Shop(EndToEnd):
     @classmethod
     def setUpClass(cls):
-        # An instance of the inventory rightly warns if the other one fills their database for over five seconds, as it
-        # can with all products under a sanitizer.
-        seeds = cls.enterClassContext(tempfile.TemporaryDirectory())
-        for file in (ROOT / "examples/shop/data").glob("*.jsonl"):
-            Path(seeds, file.name).write_bytes(b"".join(file.read_bytes().splitlines(keepends=True)[:10]))
-        cls.ENVIRONMENT = {"SHOP_DATA": seeds}
+        if is_sanitized(EndToEnd.binaries / "shop-inventory"):
+            # Storing all products can take over five seconds here, and the instance that waits then rightly warns.
+            seeds = cls.enterClassContext(tempfile.TemporaryDirectory())
+            for file in (ROOT / "examples/shop/data").glob("*.jsonl"):
+                Path(seeds, file.name).write_bytes(b"".join(file.read_bytes().splitlines(keepends=True)[:10]))
+            cls.ENVIRONMENT = {"SHOP_DATA": seeds}
         super().setUpClass()
 
     def test_starts_without_a_warning_and_takes_an_order(self):
