@@ -1,4 +1,4 @@
-# The shop with objectives and alerts, for the walk-through in docs/operate/observability/alerts.md. The windows
+# The shop with objectives and alerts, for the walk-through in docs/operate/alerts.md. The windows
 # are seconds long, so that a fault shows at once. A real project keeps the defaults, and needs only the `slo` lines
 # and a receiver.
 edition: 2027

@@ -1,4 +1,4 @@
-# The shop with logins, limits and a canary release; docs/learn/shop.md shows how to sign in.
+# The shop with logins, limits and a canary release; examples/shop/README.md shows how to sign in.
 #   SHOP_ADMIN_PASSWORD=... skerry dev examples/shop/secured.yaml
 edition: 2027
 gateway:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A ticket sale of four services, in which each of eight classic mistakes can be switched on. The guide is
-// docs/learn/eight-mistakes.md.
+// examples/tickets/README.md.
 #pragma once
 
 #include <cstdint>

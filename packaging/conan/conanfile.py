@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The Conan 2 recipe: `conan create packaging/conan`. See docs/operate/package-managers.md."""
+"""The Conan 2 recipe: `conan create packaging/conan`. See docs/learn/install.md."""
 
 import re
 import shutil

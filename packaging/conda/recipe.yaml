@@ -1,4 +1,4 @@
-# The conda recipe, for rattler-build. See docs/operate/package-managers.md.
+# The conda recipe, for rattler-build. See docs/learn/install.md.
 context:
   # "None" builds without optimisation, which is faster.
   build_type: ${{ env.get("SKERRY_BUILD_TYPE", default="Release") }}

@@ -60,7 +60,7 @@ Result<Sources> find_sources(const BackupOptions& options, std::vector<std::stri
   if (!stores->coupled.empty() && !options.partial) {
     return fail(Error::failed_precondition(
         "the system keeps data in {}, which this command does not save, and parts from different moments lose events; "
-        "follow docs/operate/backups-external.md, and pass --partial or set backup.partial to save the rest",
+        "follow docs/operate/engines.md, and pass --partial or set backup.partial to save the rest",
         fmt::format("{}", fmt::join(stores->coupled, " and "))));
   }
   for (const auto* engines : {&stores->coupled, &stores->independent}) {

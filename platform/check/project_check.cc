@@ -213,7 +213,7 @@ void warn_of_failing_backups(ProjectFile& project) {
   if (!project.backup->partial && (project.platform.kafka || std::ranges::any_of(project.services, has_server))) {
     project.warnings.emplace_back(
         "backup: every backup will be refused, because a database or the broker is external; follow "
-        "docs/operate/backups-external.md, and set backup.partial to save the rest");
+        "docs/operate/engines.md, and set backup.partial to save the rest");
   }
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The settings under `telemetry.alerts`, and the `slo` of a service. Routes, inhibition rules and receivers have the
-// names that Alertmanager uses. docs/operate/observability/alerts.md is the reference.
+// names that Alertmanager uses. docs/operate/alerts.md is the reference.
 #pragma once
 
 #include <boost/describe/class.hpp>

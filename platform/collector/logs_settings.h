@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The settings under `telemetry.logs`: what the log store keeps, and where else the lines go.
-// docs/operate/observability/logs.md is the reference.
+// docs/operate/observability.md is the reference.
 #pragma once
 
 #include <chrono>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The settings under `telemetry.metrics`: what the series store keeps, and what the collector scrapes.
-// docs/operate/observability/metrics.md is the reference.
+// docs/operate/observability.md is the reference.
 #pragma once
 
 #include <boost/describe/enum.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The settings under `telemetry.profiles`. docs/operate/observability/profiles.md explains them.
+// The settings under `telemetry.profiles`. docs/operate/diagnostics.md explains them.
 #pragma once
 
 #include <chrono>

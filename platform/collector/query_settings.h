@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The settings under `telemetry.queries`: the limits of PromQL queries. docs/operate/observability/queries.md is the
+// The settings under `telemetry.queries`: the limits of PromQL queries. docs/reference/collector.md is the
 // reference.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The settings under `telemetry.traces` and `telemetry.analysis`. docs/operate/observability/traces.md and analysis.md
+// The settings under `telemetry.traces` and `telemetry.analysis`. docs/operate/observability.md and analysis.md
 // are the reference.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Moves the data of a stopped system to external engines, and compares both sides (docs/operate/moving-data.md). The
+// Moves the data of a stopped system to external engines, and compares both sides (docs/operate/engines.md). The
 // source is only read. The targets are the only record of progress, so a run can be repeated after any failure.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads the `gateway` section of a project file. docs/operate/gateway/reference.md lists its keys.
+// Reads the `gateway` section of a project file. docs/reference/gateway-keys.md lists its keys.
 #pragma once
 
 #include <boost/json/fwd.hpp>

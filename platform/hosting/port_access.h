@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The tokens and host names of the ports that operators use (docs/operate/deployment.md#tokens-and-host-names).
+// The tokens and host names of the ports that operators use (docs/operate/three-servers.md#tokens-and-host-names).
 #pragma once
 
 #include <filesystem>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Builds the images of a project's programs and of `skerry` itself. See docs/operate/images.md.
+// Builds the images of a project's programs and of `skerry` itself. See docs/operate/kubernetes.md.
 #pragma once
 
 #include <functional>

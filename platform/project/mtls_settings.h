@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The project file's `platform.mtls` and `policies`. docs/operate/mtls.md is the reference.
+// The project file's `platform.mtls` and `policies`. docs/operate/security.md is the reference.
 #pragma once
 
 #include <chrono>

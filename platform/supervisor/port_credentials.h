@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which ports of a system ask for its service token, and how each service gets it (docs/operate/run.md#credentials).
+// Which ports of a system ask for its service token, and how each service gets it (docs/operate/security.md).
 // The token is in no server's stored data, so that data also opens without it.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Program is `skerry gateway` with stages of your own. Link skerry::gateway; docs/operate/gateway/own-stages.md has an
+// Program is `skerry gateway` with stages of your own. Link skerry::gateway; examples/gateway/README.md has an
 // example. A stage is a described struct. Its members are its settings, which a route gives in `stages`, and its
 // `Task<http::Response> handle(Exchange) const` passes the request on, responds or fails.
 //

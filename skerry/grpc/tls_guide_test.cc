@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The code of docs/operate/tls.md.
+// The code of docs/operate/security.md.
 #include <gtest/gtest.h>
 
 #include <fstream>

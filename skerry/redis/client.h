@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A client for a Redis server, a cluster, or a primary that sentinels monitor. Each worker has its own connections, and
-// the commands of concurrent tasks are pipelined automatically. Guide: docs/build/redis.md.
+// the commands of concurrent tasks are pipelined automatically. Guide: docs/build/cache.md.
 //
 //   const redis::Client client = co_await redis::Client::make({.url = "redis://localhost"});
 //   const redis::Reply visits = co_await client.call("INCRBY", "visits", 1);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The options of redis::Client. docs/build/redis.md lists the URL forms.
+// The options of redis::Client. docs/build/cache.md lists the URL forms.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The samples of docs/reference/simulated-hosts.md.
+// The samples of docs/reference/simulation.md.
 #include <gtest/gtest.h>
 
 #include <array>

@@ -14,7 +14,7 @@
 namespace skerry::sql {
 
 namespace internal {
-/// The defaults that depend on the edition (docs/reference/editions.md).
+/// The defaults that depend on the edition (CHANGELOG.md).
 bool is_strict_by_default();
 std::string default_time_zone();
 std::size_t default_shared_reads();
@@ -31,7 +31,7 @@ Engine engine_of(std::string_view url);
 enum class Isolation : std::uint8_t { kReadCommitted, kRepeatableRead, kSerializable };
 
 /// These also apply to MySQL, except for `session_state` and those with "shared" in their name; see
-/// docs/build/mysql.md.
+/// docs/build/databases.md.
 struct PostgresOptions {
   /// The size of the pool, for all workers together. Connections are opened on demand. Replicas have a second pool.
   std::size_t max_connections = 10;

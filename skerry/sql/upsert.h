@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // upsert() lets one INSERT ... ON CONFLICT statement serve all engines. Use it for tables in which only one unique key
-// can conflict, because MySQL reacts to any of them. See docs/build/mysql.md.
+// can conflict, because MySQL reacts to any of them. See docs/build/databases.md.
 //
 //   co_await db.execute(sql::upsert(db, "insert into tags (name) values (?) on conflict do nothing"), "new");
 #pragma once

@@ -254,8 +254,8 @@ class Configuration(Standalone):
     def test_the_reference_matches_the_schema(self) -> None:
         printed = self.start(binary("skerry"), "gateway", "reference")
         self.assertEqual(printed.wait(), 0)
-        self.assertEqual((ROOT / "docs/operate/gateway/reference.md").read_text(), printed.output(),
-                         "run: skerry gateway reference > docs/operate/gateway/reference.md")
+        self.assertEqual((ROOT / "docs/reference/gateway-keys.md").read_text(), printed.output(),
+                         "run: skerry gateway reference > docs/reference/gateway-keys.md")
 
 
 if __name__ == "__main__":

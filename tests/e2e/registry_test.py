@@ -13,7 +13,7 @@ import running
 from running import etcdctl, free_ports, wait_until
 
 SKIPPED = 77
-# The services may do what docs/operate/etcd.md says they need, and no more.
+# The services may do what docs/reference/etcd.md says they need, and no more.
 SETUP = ("user add root:secret", "user add shop:apple", "role add services",
          "role grant-permission services readwrite /skerry/services/ --prefix",
          "role grant-permission services read /skerry/config/ --prefix", "user grant-role shop services", "auth enable")

@@ -46,7 +46,7 @@ def fill(root: Path) -> None:
     for path in {*programs, *re.findall(r"(/\S+) \(0x", run("ldd", skerry, *programs)), "/etc/os-release"}:
         shutil.copy(path, place(path))
     shutil.copy(ROOT / "tests/platforms/systemd_guest.sh", place("guest"))
-    unit = re.findall(r"(?s)```ini\n(.*?)```", (ROOT / "docs/operate/run.md").read_text())[0]
+    unit = re.findall(r"(?s)```ini\n(.*?)```", (ROOT / "docs/operate/one-server.md").read_text())[0]
     for name, text in (UNITS | {"skerry.service": unit}).items():
         place("etc/systemd/system/" + name).write_text(text)
     place("etc/machine-id").write_text("1" * 32)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What docs/build/redis.md promises about resharding, failover and retries, with the real client on two workers.
+// What docs/build/cache.md promises about resharding, failover and retries, with the real client on two workers.
 #include <gtest/gtest.h>
 
 #include <deque>

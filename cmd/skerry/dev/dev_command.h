@@ -2,7 +2,7 @@
 //
 // `skerry dev FILE` runs the platform and supervises the services of a project file in one terminal. It prints a line
 // that starts with "ready" once every instance is registered and ready, and shuts down gracefully on SIGINT, SIGTERM or
-// SIGHUP. See docs/operate/dev.md. `skerry run` is the same with other defaults (docs/operate/run.md).
+// SIGHUP. See docs/operate/dev.md. `skerry run` is the same with other defaults (docs/operate/one-server.md).
 #pragma once
 
 #include "platform/supervisor/dev_options.h"

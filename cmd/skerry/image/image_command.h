@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry image FILE` builds the container images of a project. See docs/operate/images.md.
+// `skerry image FILE` builds the container images of a project. See docs/operate/kubernetes.md.
 #pragma once
 
 #include "platform/image/project_images.h"

@@ -1,4 +1,4 @@
-# The overlay port builds the clone that it is in. See docs/operate/package-managers.md.
+# The overlay port builds the clone that it is in. See docs/learn/install.md.
 vcpkg_check_linkage(ONLY_STATIC_LIBRARY)
 get_filename_component(SOURCE_PATH "${CMAKE_CURRENT_LIST_DIR}/../../.." ABSOLUTE)
 if(NOT EXISTS "${SOURCE_PATH}/skerry/base/version.h")

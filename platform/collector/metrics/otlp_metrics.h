@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Stores OTLP metrics as Prometheus series. docs/operate/observability/metrics.md describes the translation.
+// Stores OTLP metrics as Prometheus series. docs/operate/observability.md describes the translation.
 #pragma once
 
 #include <cstddef>

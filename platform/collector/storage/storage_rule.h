@@ -3,7 +3,7 @@
 // StorageRule decides what the stores of traces, metrics and logs keep: which services have a place, and which file
 // goes for the retention, a quota, the floor of free space or a full disk. It uses no disk and no clock. The store
 // passes in the time and the free space, and its StoredService objects carry out the removals.
-// docs/operate/observability/storage.md describes the rule for operators.
+// docs/operate/observability.md describes the rule for operators.
 #pragma once
 
 #include <algorithm>

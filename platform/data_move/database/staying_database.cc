@@ -26,7 +26,7 @@ Result<> check_row_stays(const MovedEvents& renumbered, std::string_view table, 
   if (moved == row) return {};
   return fail(Error::failed_precondition(
       "{} names a record of a compacted topic that gets a new offset. Move the SQLite databases in the same run, or "
-      "first let the service finish its retries and dead letters of that topic; see docs/operate/moving-data.md",
+      "first let the service finish its retries and dead letters of that topic; see docs/operate/engines.md",
       table));
 }
 

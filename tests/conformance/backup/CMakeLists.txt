@@ -1,7 +1,7 @@
 # Backups of the shop under load, restored and audited. ./dev conformance takes 20, and ./dev test one.
 add_test(NAME conformance.backup.moments
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/moments_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
-# The steps of docs/operate/backups-external.md.
+# The steps of docs/operate/engines.md.
 add_test(NAME conformance.backup.postgres_and_kafka
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/external_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 # What a backup sends to a restic repository. ./dev conformance measures it with 1 GB, and ./dev test with 100 MB.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the two scripts of docs/operate/backups-external.md on the shop with PostgreSQL and Apache Kafka."""
+"""Runs the two scripts of docs/operate/engines.md on the shop with PostgreSQL and Apache Kafka."""
 
 import os
 import re
@@ -19,7 +19,7 @@ import running  # noqa: E402
 from backup_test import skerry  # noqa: E402
 from console import ctl  # noqa: E402
 
-PAGE = running.ROOT / "docs/operate/backups-external.md"
+PAGE = running.ROOT / "docs/operate/engines.md"
 SAVE, RESTORE = re.findall(r"(?s)```sh\n(.*?)```", PAGE.read_text())
 # Below the minute after which a saga repeats its command, which would hide a lost event.
 SETTLING_SECONDS = 50

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Sends unusual requests through nginx and through the gateway, and compares the status and what the service receives.
 
-Every difference must have a row with its reason in docs/reference/conformance/gateway.md, and every row must be
+Every difference must have a row with its reason in tests/conformance/gateway/README.md, and every row must be
 a difference.
 """
 
@@ -16,7 +16,7 @@ from running import LIMIT_SECONDS
 from standalone import Program
 from unusual_requests import REQUESTS
 
-DOCUMENT = pathlib.Path(__file__).resolve().parents[3] / "docs/reference/conformance/gateway.md"
+DOCUMENT = pathlib.Path(__file__).resolve().parents[3] / "tests/conformance/gateway/README.md"
 # Each proxy writes these itself.
 OWN_HEADERS = (b"host", b"connection", b"content-length", b"transfer-encoding", b"via", b"x-request-id", b"traceparent",
                b"x-forwarded-for", b"x-forwarded-host", b"x-forwarded-proto")

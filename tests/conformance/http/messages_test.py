@@ -3,7 +3,7 @@
 """HTTP/1.1 byte by byte: what the server answers to messages that are unusual or wrong, and what nginx does.
 
     messages_test.py SERVER_PROGRAM
-    messages_test.py SERVER_PROGRAM --table     # the differences, as a table for docs/reference/conformance/http.md
+    messages_test.py SERVER_PROGRAM --table     # the differences, as a table for tests/conformance/http/README.md
 
 Each message is followed by a good one on the same connection. The outcome is the status codes of all answers until the
 server ends the connection: two of them say that it went on, one that it did not trust what followed.

@@ -3,7 +3,7 @@
 """What OpenSSL's s_client and the server agree on, for each thing that a client may offer, and what nginx does.
 
     tls_settings_test.py SERVER_PROGRAM
-    tls_settings_test.py SERVER_PROGRAM --table     # the differences, as a table for docs/reference/conformance/http.md
+    tls_settings_test.py SERVER_PROGRAM --table     # the differences, as a table for tests/conformance/http/README.md
 """
 
 import os

@@ -253,7 +253,7 @@ def shop_creates_configured_topics(setup: Setup) -> None:
 
 
 def own_logins_restrict_topics(setup: Setup) -> None:
-    """What docs/operate/mtls.md advises, because policies do not cover events."""
+    """What docs/operate/security.md advises, because policies do not cover events."""
     app = [sys.executable, "-B", str(apache_kafka.ROOT / "tests/e2e/sidecar/app.py")]
     setup.kafka.create_topic("own.notes")
     setup.kafka.allow("other", TOPIC, "own.", WRITE)

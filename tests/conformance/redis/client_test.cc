@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The client against one redis-server, with redis-cli on the other side. Holds the samples of docs/build/redis.md.
+// The client against one redis-server, with redis-cli on the other side. Holds the samples of docs/build/cache.md.
 #include "tests/conformance/redis/fixture.h"
 
 #include "skerry/telemetry/span.h"

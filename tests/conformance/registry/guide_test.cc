@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The samples of docs/operate/etcd.md, against both servers.
+// The samples of docs/reference/etcd.md, against both servers.
 #include "tests/conformance/registry/registry_fixture.h"
 
 #include "skerry/etcd/election.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Parses LogQL, as docs/operate/observability/logql.md describes it. Above its range functions, a metric query has the
+// Parses LogQL, as docs/reference/collector.md describes it. Above its range functions, a metric query has the
 // operators and aggregations of PromQL, so it becomes a PromQL expression over their results.
 #pragma once
 

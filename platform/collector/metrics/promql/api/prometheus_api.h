@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // PrometheusApi serves the endpoints for queries and deletions of Prometheus's HTTP API, with the same parameters,
-// envelope and status codes. docs/operate/observability/queries.md lists them. Queries run on the blocking pool, a
+// envelope and status codes. docs/reference/collector.md lists them. Queries run on the blocking pool, a
 // limited number at a time, and stop when their client disconnects.
 #pragma once
 
