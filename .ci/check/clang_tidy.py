@@ -23,8 +23,11 @@ PRESET = "debug"
 GENERATED_PRESET = "release"
 # A changed header is analysed through this many of the sources that include it.
 SOURCES_PER_HEADER = 2
-# Divides the sizes of the unity groups (cmake/build_time.cmake), so these files are known to compile as one.
-GROUP_SIZE = 8
+# The sizes of the unity groups (cmake/build_time.cmake), so these files are known to compile as one.
+LIBRARY_GROUP_SIZE = 24
+TEST_GROUP_SIZE = 8
+# A line of documentation. It is outside a function's body, whose length is checked, and switches no check off.
+DOCUMENTATION = re.compile(r"^(?: *///|//)(?!.*NOLINT).*\n", re.MULTILINE)
 
 # An entry of compile_commands.json.
 Entry = dict[str, str]
@@ -41,13 +44,26 @@ def base_commit(part: Part, record: Record) -> str | None:
     return added[-1] if added else None
 
 
+def code_of(text: str) -> str:
+    return DOCUMENTATION.sub("", text).strip()
+
+
+def has_other_code(file: str, base: str) -> bool:
+    old = git("show", f"{base}:{file}")
+    if old is None or not Path(file).is_file():
+        return True
+    return code_of("\n".join(old) + "\n") != code_of(Path(file).read_text(encoding="utf-8"))
+
+
 def changed_sources(part: Part, base: str | None) -> set[str]:
     """Without a commit to compare with, every file of the folder counts as changed."""
     pathspecs = [f"{part.folder}/*.h", f"{part.folder}/*.cc"]
     if (group := Path(part.folder).parent).name:
         pathspecs += [f":(glob){group}/*.h", f":(glob){group}/*.cc"]
     files = changed_files(base, pathspecs) if base else None
-    if files is None:
+    if base and files is not None:
+        files = [file for file in files if has_other_code(file, base)]
+    else:
         files = git("ls-files", "--cached", "--others", "--exclude-standard", "--", *pathspecs) or []
     sources = {file for file in files if file.endswith(".cc")}
     for header in sorted(set(files) - sources):
@@ -78,7 +94,11 @@ def unity_groups(database: list[Entry]) -> list[list[Entry]]:
     for entry in database:
         if not os.path.relpath(entry["file"]).startswith("build/"):
             targets[target_of(entry)].append(entry)
-    return [entries[at:at + GROUP_SIZE] for entries in targets.values() for at in range(0, len(entries), GROUP_SIZE)]
+    groups = []
+    for target, entries in targets.items():
+        size = TEST_GROUP_SIZE if target.endswith("_test") else LIBRARY_GROUP_SIZE
+        groups += [entries[at:at + size] for at in range(0, len(entries), size)]
+    return groups
 
 
 def passes(sources: list[str], command: str) -> bool:
