@@ -217,7 +217,7 @@ class Promise<void> final : public PromiseOutcome<void> {
 /// A lazy coroutine that can be awaited once. Move-only. Destroying a task that was never awaited destroys its
 /// arguments and runs nothing.
 template <class T = void>
-class [[nodiscard]] SKERRY_TASK_LIFETIME SKERRY_TASK_UNUSED Task {
+class [[nodiscard, gnu::warn_unused]] SKERRY_TASK_LIFETIME Task {
   static_assert(!internal::kIsResult<T>, "a Task can already fail: write Task<T>, not Task<Result<T>>");
   static_assert(!std::is_same_v<T, Error>, "a Task can already fail: write Task<>, not Task<Error>");
   static_assert(!std::is_reference_v<T>, "a task owns its result: return a value or a pointer");

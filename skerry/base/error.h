@@ -56,12 +56,7 @@ int http_status(Code code);
 /// 429 and 502 to 504 follow gRPC's HTTP mapping, and anything else is kUnknown.
 Code code_from_http_status(int status);
 
-// Without an edition, a program may ignore the Error that a function of its own returns.
-#if defined(SKERRY_EDITION)
-class [[nodiscard]] Error;
-#endif
-
-class Error {
+class [[nodiscard]] Error {
  public:
   /// One structured detail: a name and a value, such as {"field", "items[2].quantity"}.
   using Detail = std::pair<std::string, std::string>;

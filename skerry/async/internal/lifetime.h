@@ -17,10 +17,3 @@
 #else
 #define SKERRY_TASK_LIFETIME
 #endif
-
-/// On Task: -Wunused-variable reports a task that is stored and never awaited.
-#if defined(SKERRY_EDITION)
-#define SKERRY_TASK_UNUSED [[gnu::warn_unused]]
-#else
-#define SKERRY_TASK_UNUSED
-#endif

@@ -51,6 +51,10 @@ std::string_view name_of(Edition edition);
 Edition current();
 /// The edition of a process that has no project file, or one without the key.
 Result<Edition> of_program();
+/// Accepts "2027" and an empty text. Refuses any other value with a pointer to the changelog.
+Result<void> check(std::string_view text);
+/// The same for the variable SKERRY_EDITION.
+Result<void> check_variable();
 /// Replaces the edition of this process. Call it before anything that depends on the edition is created.
 void select(Edition edition);
 

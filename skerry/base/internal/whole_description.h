@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The compile errors of edition 2027 for a struct whose description or declarations would be ignored in part. CMake's
-// EDITION defines SKERRY_EDITION. The macro changes no generated code, so a program may mix sources with and without
-// it.
+// The compile errors for a struct whose description or declarations would be ignored in part.
 #pragma once
 
 #include <boost/describe/bases.hpp>
@@ -18,8 +16,6 @@ namespace skerry::internal {
 
 template <class T>
 struct WholeDescription : std::true_type {};
-
-#if defined(SKERRY_EDITION)
 
 struct AnyMember {
   // With const, it loses against a constructor that takes anything, where it would otherwise be ambiguous.
@@ -69,7 +65,5 @@ struct WholeDescription<T> : std::true_type {
   static_assert(!MisspellsList<T>, "this list would be ignored: name it kRequiredFields or kSecretFields");
   static_assert(internal::bases_are_whole(boost::describe::describe_bases<T, boost::describe::mod_public>()));
 };
-
-#endif
 
 }  // namespace skerry::internal
