@@ -10,15 +10,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(PartitionOffset, unpacks_into_partition_and_offset) {
-  PartitionOffset position{{"orders", 1}, 7, "metadata"};
-  auto& [partition, offset] = position;
-  ++offset;
-  const auto [copied_partition, copied_offset] = position;
-  EXPECT_EQ(copied_partition, partition);
-  EXPECT_EQ(copied_offset, 8);
-}
-
 TEST(Consumer, returns_records_in_order_and_resumes_from_commit) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("read", 1);

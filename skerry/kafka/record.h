@@ -13,7 +13,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "skerry/base/error.h"
@@ -37,16 +36,6 @@ struct PartitionOffset {
   /// Text that the broker stores with a committed offset, by default up to 4096 bytes.
   std::string metadata = {};
   friend bool operator==(const PartitionOffset&, const PartitionOffset&) = default;
-
-  /// A structured binding has two names: `auto [partition, offset]`.
-  template <std::size_t kIndex, class Self>
-  auto&& get(this Self&& self) {
-    if constexpr (kIndex == 0) {
-      return std::forward<Self>(self).partition;
-    } else {
-      return std::forward<Self>(self).offset;
-    }
-  }
 };
 
 /// One header of a record. Names may repeat. A null value, which Kafka allows, reads as empty.
@@ -107,9 +96,3 @@ struct ConnectionState {
 };
 
 }  // namespace skerry::kafka
-
-template <>
-struct std::tuple_size<skerry::kafka::PartitionOffset> : std::integral_constant<std::size_t, 2> {};
-template <std::size_t kIndex>
-struct std::tuple_element<kIndex, skerry::kafka::PartitionOffset>
-    : std::tuple_element<kIndex, std::pair<skerry::kafka::TopicPartition, std::int64_t>> {};

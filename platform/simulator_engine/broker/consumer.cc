@@ -164,7 +164,7 @@ class SimulatedConsumer final : public kafka::internal::ModelConsumer {
     if (Result<> assigned = check_assigned(offsets); !assigned || offsets.empty()) return assigned;
     if (own_->revoked_at) return fail(Error::aborted("the partitions are being revoked"));
     kafka::Assigned again;
-    for (const auto& [partition, offset] : offsets) {
+    for (const auto& [partition, offset, metadata] : offsets) {
       Membership::Reading& reading = *own_->find(partition);
       reading.next = own_->start_at(*reading.stored, offset);
       reading.progress.paused = false;
@@ -228,7 +228,7 @@ class SimulatedConsumer final : public kafka::internal::ModelConsumer {
   }
 
   Result<> check_assigned(const std::vector<kafka::PartitionOffset>& offsets) const {
-    for (const auto& [partition, offset] : offsets) {
+    for (const auto& [partition, offset, metadata] : offsets) {
       if (own_->find(partition) == nullptr)
         return fail(Error::aborted("{} is not assigned", kafka::to_string(partition)));
     }
