@@ -12,7 +12,6 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/events/bus/dead_letter_writer.h"
 #include "skerry/events/bus/missing_topics.h"
 #include "skerry/events/bus/state.h"
@@ -319,7 +318,6 @@ Task<> until_table_is_empty(sql::Database& database, std::string table) {
 }
 
 TEST_F(BusTest, relays_the_run_of_a_key_while_a_handler_holds_the_only_worker) {
-  const edition::Scoped edition;
   const auto watch_outbox = [this] {
     Runtime other({.workers = 1});
     EXPECT_TRUE(other.run([this]() -> Task<> {

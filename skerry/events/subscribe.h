@@ -104,7 +104,7 @@ struct SubscribeOptions {
   std::chrono::milliseconds handler_limit{30'000};
   /// How many early events are parked per aggregate, and how long the oldest may wait. Beyond either limit, the gap is
   /// skipped and reported: the parked events are handled in order, and missing events that arrive later become dead
-  /// letters. Without an edition, they are dropped with a warning.
+  /// letters.
   std::size_t max_parked = 100;
   std::chrono::milliseconds park_limit{60'000};
   /// Whether a record without CloudEvents headers goes to the topic's only handler instead of becoming a dead letter.

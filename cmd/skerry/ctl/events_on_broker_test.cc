@@ -19,7 +19,6 @@
 #include "platform/operations/catch_up.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/durable/internal/housekeeping.h"
 #include "skerry/events/internal/group_pause.h"
 #include "skerry/events/internal/resolutions.h"
@@ -358,7 +357,6 @@ TEST_F(EventsOnBroker, a_bus_follows_the_password_in_its_properties_file) {
 }
 
 TEST_F(EventsOnBroker, a_backlog_keeps_its_order_when_partitions_are_added) {
-  const edition::Scoped edition;
   run([this]() -> Task<> {
     static constexpr std::size_t kKeys = 20;
     // From two partitions to three, keys also move between the old ones.
@@ -615,7 +613,6 @@ TEST_P(OtherPartitioner, a_redrive_follows_its_key) {
 
 TEST_P(OtherPartitioner, a_backlog_keeps_its_order) {
   run([this]() -> Task<> {
-    properties_ = {{"skerry.order.moved.keys", "true"}};
     co_await write_round(2);
     co_await write_round(3);
     std::map<std::string, std::vector<int>> handled;
@@ -644,22 +641,8 @@ TEST_P(OtherPartitioner, a_backlog_keeps_its_order) {
   });
 }
 
-TEST_F(EventsOnBroker, added_partitions_are_reported_by_a_group_that_does_not_order_moved_keys) {
-  run([this]() -> Task<> {
-    properties_ = {{"topic.metadata.refresh.interval.ms", "500"}};
-    const auto bank = co_await bus("bank");
-    co_await bank->publish(Paid{}, key_of_partition(1), {.topic = "orders"});
-    co_await admin_->add_partitions("orders", 2);
-    co_await with_subscriber<Paid>([this]() -> Task<> {
-      co_await until([this] { return log_->count("skerry.order.moved.keys=true") == 1; });
-      co_await admin_->add_partitions("orders", 3);
-      co_await until([this] { return log_->count("skerry.order.moved.keys=true") == 2; });
-    });
-  });
-}
-
 TEST_F(EventsOnBroker, a_topic_that_comes_back_with_fewer_partitions_is_reported) {
-  properties_ = {{kafka::internal::kOrderMovedKeysProperty, "true"}, {"topic.metadata.refresh.interval.ms", "200"}};
+  properties_ = {{"topic.metadata.refresh.interval.ms", "200"}};
   run([this]() -> Task<> {
     co_await admin_->add_partitions("orders", 4);
     const kafka::Record tombstone{.topic = "orders", .partition = 0, .key = "k"};

@@ -3,8 +3,6 @@
 // The order in which the outbox's relay writes to the platform's broker.
 #include "cmd/skerry/ctl/testing/events_on_broker.h"
 
-#include "skerry/base/internal/edition.h"
-
 namespace skerry::cmd::events_on_broker_test {
 
 Task<> publish_notes(Bus& publisher, sql::Database& database, std::string key, Texts notes) {
@@ -15,7 +13,7 @@ Task<> publish_notes(Bus& publisher, sql::Database& database, std::string key, T
 }
 
 TEST_F(EventsOnBroker, a_relay_that_takes_over_knows_of_added_partitions) {
-  properties_ = {{"topic.metadata.refresh.interval.ms", "3600000"}, {"skerry.order.moved.keys", "true"}};
+  properties_ = {{"topic.metadata.refresh.interval.ms", "3600000"}};
   run([this]() -> Task<> {
     const auto database = co_await databases_.open("payment");
     const auto publisher = co_await bus("payment", database.get());
@@ -36,7 +34,6 @@ TEST_F(EventsOnBroker, a_relay_that_takes_over_knows_of_added_partitions) {
 }
 
 TEST_F(EventsOnBroker, no_event_overtakes_one_that_is_refused_in_the_middle_of_a_run) {
-  const edition::Scoped edition;
   properties_ = {{"batch.num.messages", "5"}};
   run(
       [this]() -> Task<> {

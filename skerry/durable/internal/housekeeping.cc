@@ -6,7 +6,6 @@
 #include <map>
 
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::durable {
 
@@ -20,8 +19,7 @@ std::shared_ptr<Housekeeping> Housekeeping::of(sql::Database& database) {
   return shared;
 }
 
-Housekeeping::Housekeeping(sql::Database& database)
-    : database_(database), has_rounds_(edition::has("events.housekeeping")) {}
+Housekeeping::Housekeeping(sql::Database& database) : database_(database) {}
 
 Task<Results> Housekeeping::commit(Statements statements) {
   std::vector<std::shared_ptr<Rider>> riders;
@@ -50,7 +48,7 @@ Task<Results> Housekeeping::commit(Statements statements) {
 
 Task<Results> Housekeeping::join_round(Statements statements) {
   const Moment closes = next_round() - kRoundInterval + kRoundWindow;
-  if (has_rounds_ && steady_now() < closes) {
+  if (steady_now() < closes) {
     const auto rider = std::make_shared<Rider>();
     rider->statements = statements;
     {

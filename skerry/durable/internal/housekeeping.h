@@ -21,8 +21,6 @@ class Housekeeping {
   static std::shared_ptr<Housekeeping> of(sql::Database& database);
   explicit Housekeeping(sql::Database& database);
 
-  /// False without the edition, where bookkeeping must not wait for a round.
-  bool has_rounds() const { return has_rounds_; }
   Moment next_round() const { return round_after(first_round_, steady_now()); }
 
   /// Commits now, and returns the results of these statements. Does nothing if there is nothing to write.
@@ -46,7 +44,6 @@ class Housekeeping {
   bool withdraw(const std::shared_ptr<Rider>& rider);
 
   sql::Database& database_;
-  const bool has_rounds_;
   const Moment first_round_ = steady_now();
   mutable std::mutex mutex_;
   std::vector<std::shared_ptr<Rider>> riders_;

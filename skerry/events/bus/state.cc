@@ -12,7 +12,6 @@
 #include "skerry/async/race.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/events/bus/partition_watch.h"
 #include "skerry/events/bus/pruning.h"
@@ -60,9 +59,8 @@ std::chrono::milliseconds session_timeout_of(const BusOptions& options, const ka
 
 Result<bool> orders_moved_keys(const kafka::Properties& properties) {
   const auto given = properties.find(kafka::internal::kOrderMovedKeysProperty);
-  if (given == properties.end()) return edition::has("events.order_moved_keys");
+  if (given == properties.end() || given->second == "true") return true;
   if (given->second == "false") return false;
-  if (given->second == "true") return true;
   return fail(Error::invalid_argument("the Kafka property {} must be true or false", given->first));
 }
 
@@ -275,8 +273,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   kafka::ConsumerOptions options = consumer_options(group, topics);
   const bool watches_keys = co_await orders_moved_keys(connection_.properties);
   MovedKeys moved_keys(*admin_, group);
-  const bool has_chosen = connection_.properties.contains(kafka::internal::kOrderMovedKeysProperty);
-  PartitionWatch partitions(*admin_, group, topics, !has_chosen && !watches_keys);
+  PartitionWatch partitions(*admin_, group, topics);
   RedriveForwarder forwarder(*producer_, *admin_, group);
   PauseWatch pause(*admin_, group, metrics_.paused.with({group}));
   Admission admission;
@@ -319,7 +316,6 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
                          .stop_limit = options_.stop_limit,
                          .revoke_limit = revoke_limit,
                          .moved_keys = watches_keys ? &moved_keys : nullptr,
-                         .on_record = std::bind_front(&PartitionWatch::note, &partitions),
                          .forward = std::bind_front(&RedriveForwarder::forward, &forwarder),
                          .looks_moved = std::bind_front(&RedriveForwarder::looks_moved, &forwarder),
                          .pause = &pause,
@@ -338,10 +334,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
 }
 
 Task<> BusState::relay() {
-  const std::size_t most = edition::has("events.send_runs") ? options_.outbox.max_batch : 1;
-  RelaySender sender{[this, most](std::span<kafka::Record> records) {
-    return sender_->send_some(records.first(std::min(most, records.size())));
-  }};
+  RelaySender sender{[this](std::span<kafka::Record> records) { return sender_->send_some(records); }};
   // The other relay may know of added partitions, and a key must not return to its former one.
   if (orders_moved_keys(connection_.properties).value_or(false))
     sender.note_takeover = [this] { sender_->refresh_partitions(); };

@@ -131,7 +131,7 @@ Task<> OutboxRelay::sweep() {
   const auto ages = co_await store_.first_rows(floor_);
   swept_.try_send(!ages.empty());
   // A young row may be one that another relay has sent, and deletes in its next round.
-  const bool is_patient = leases_.housekeeping().has_rounds() && next_sweep_ != Moment();
+  const bool is_patient = next_sweep_ != Moment();
   const auto patience = std::min(options_.sweep_interval, durable::kRoundInterval * 3 / 2);
   Shards found;
   for (const auto& [shard, age] : ages) found[shard] = held_[shard] || !is_patient || std::chrono::abs(age) >= patience;
@@ -168,7 +168,7 @@ Task<> OutboxRelay::take_leases() {
   }
   if (asked.none()) co_return;
   if (now < reserve_until_) co_return co_await watch_from_reserve();
-  asked = (lingers_across_rounds() ? store_.shards() : unread_) & ~held_;
+  asked = (is_contended() ? unread_ : store_.shards()) & ~held_;
   const durable::LeaseView leases = co_await leases_.acquire(asked);
   for (std::size_t i = 0; i < kServerShards; ++i) {
     if (asked[i] && leases.own[i]) {
@@ -335,7 +335,7 @@ Task<> OutboxRelay::settle() {
     note_leases(co_await leases_.renew(held_, removal()));
     forget_deleted();
     for (ShardState& shard : shards_) shard.held_until = now + options_.lease;
-  } else if (held_.any() && lingers_across_rounds() && now >= next_watch_) {
+  } else if (held_.any() && !is_contended() && now >= next_watch_) {
     note_leases(co_await leases_.read());
   }
 }
@@ -346,8 +346,7 @@ void OutboxRelay::forget_deleted() {
 }
 
 std::chrono::milliseconds OutboxRelay::linger() const {
-  if (lingers_across_rounds()) return kRelayLingerInRounds;
-  return is_contended() ? std::chrono::milliseconds(0) : std::min(kRelayLinger, options_.lease / 4);
+  return is_contended() ? std::chrono::milliseconds(0) : kRelayLingerInRounds;
 }
 
 void OutboxRelay::end_lanes() {
@@ -356,10 +355,8 @@ void OutboxRelay::end_lanes() {
 }
 
 void OutboxRelay::end_lane(LaneEnd end) {
-  const Moment until = steady_now() + linger();
-  const durable::Housekeeping& house = leases_.housekeeping();
   // In the middle of a round, so that the commit carries those who have joined it.
-  if (acknowledged_.empty()) delete_at_ = house.has_rounds() ? house.next_round() + durable::kRoundWindow / 2 : until;
+  if (acknowledged_.empty()) delete_at_ = leases_.housekeeping().next_round() + durable::kRoundWindow / 2;
   const auto unsent = end.ids.begin() + static_cast<std::ptrdiff_t>(end.acknowledged);
   acknowledged_.insert(acknowledged_.end(), end.ids.begin(), unsent);
   std::for_each(unsent, end.ids.end(), [this](const OutboxRowId& id) { in_flight_.erase(id); });
@@ -367,7 +364,7 @@ void OutboxRelay::end_lane(LaneEnd end) {
   LaneState& state = lane->second;
   state.busy = false;
   --shards_[state.shard].busy_lanes;
-  if (!is_sending()) release_at_ = until;
+  if (!is_sending()) release_at_ = steady_now() + linger();
   if (end.acknowledged > 0) may_retry_ = true;
   if (end.error) {
     ++state.failures;
@@ -396,7 +393,7 @@ OutboxRelay::Moment OutboxRelay::next_wake() const {
   Moment wake = std::min(next_sweep_, renew_at());
   if (!acknowledged_.empty()) wake = std::min(wake, delete_at_);
   if (idle().any()) wake = std::min(wake, release_at_);
-  if (held_.any() && lingers_across_rounds()) wake = std::min(wake, next_watch_);
+  if (held_.any() && !is_contended()) wake = std::min(wake, next_watch_);
   for (std::size_t i = 0; i < kServerShards; ++i) {
     if (unread_[i] && !held_[i] && has_room()) wake = std::min(wake, shards_[i].ask_at);
   }

@@ -13,9 +13,9 @@
 // pause dies away below one lane per kGatherDelayPerLane, and an idle relay sends at once.
 //
 // Taking a lease, deleting rows and releasing a lease are commits, behind which the service's own have to wait. So the
-// relay lingers after its last send, and deletes the rows of that time together. Where housekeeping has rounds, it
-// takes all shards, lingers across rounds, and watches for requests. A lingering relay delays the events of other
-// processes, so it stops doing so once it has met another. It then reads for the others for as long as it stays busy.
+// relay takes all shards, lingers across the rounds of housekeeping, deletes the rows of a round together, and watches
+// for requests. A lingering relay delays the events of other processes, so it stops doing so once it has met another.
+// It then reads for the others for as long as it stays busy.
 //
 // A relay that cannot reach Kafka must not keep the lease from one that can. It cannot give it up while the producer
 // may still deliver a record, so it stops reading, waits for its sends to fail, and then steps back. It stays in
@@ -128,7 +128,6 @@ class OutboxRelay {
   void note_leases(const durable::LeaseView& leases);
   void note_contention();
   bool is_contended() const { return steady_now() < contended_until_; }
-  bool lingers_across_rounds() const { return leases_.housekeeping().has_rounds() && !is_contended(); }
   std::chrono::milliseconds linger() const;
   bool is_sending() const { return in_flight_.size() > acknowledged_.size(); }
   Shards sending() const;

@@ -13,7 +13,6 @@
 #include "skerry/async/race.h"
 #include "skerry/async/sync.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/events/testing/outbox_bench.h"
 #include "skerry/sql/testing/captured_log.h"
 #include "skerry/testing/eventually.h"
@@ -418,8 +417,7 @@ TEST_F(OutboxRelayTest, holder_with_a_slow_key_relays_the_rows_of_other_processe
   });
 }
 
-TEST_F(OutboxRelayTest, in_the_edition_a_lone_relay_holds_all_shards_until_another_wants_them) {
-  const edition::Scoped edition;
+TEST_F(OutboxRelayTest, a_lone_relay_holds_all_shards_until_another_wants_them) {
   run([this]() -> Task<> {
     OutboxOptions options = quick_options();
     options.lease = 1h;

@@ -3,7 +3,6 @@
 // Tests for records that cannot be handled.
 #include <gtest/gtest.h>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/events/subscriber/retry.h"
 #include "skerry/events/testing/bench.h"
 #include "skerry/testing/eventually.h"
@@ -370,18 +369,15 @@ TEST_F(SubscriberDeadLetterTest, unavailable_errors_use_attempts_after_their_tim
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, an_overloaded_dependency_uses_no_attempts_in_the_edition) {
+TEST_F(SubscriberDeadLetterTest, an_overloaded_dependency_uses_no_attempts) {
   run([](Bench& bench) -> Task<> {
     int calls = 0;
     bench.on<StringValue>([&calls](StringValue, EventContext) -> Task<> {
       if (++calls < 10) co_await Error::resource_exhausted("busy").with_detail("reason", "OVERLOADED");
     });
-    for (const auto& [chosen, expected] : {std::pair(edition::Edition::kNone, 3), {edition::kLatest, 10}}) {
-      const edition::Scoped scoped(chosen);
-      bench.publish("x", "a");
-      co_await bench.with_member([&] { return bench.until_all_committed(); });
-      EXPECT_EQ(calls, expected);
-    }
+    bench.publish("x", "a");
+    co_await bench.with_member([&] { return bench.until_all_committed(); });
+    EXPECT_EQ(calls, 10);
   });
 }
 

@@ -10,7 +10,6 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/subscriber/data_fit.h"
@@ -285,7 +284,7 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
     co_return done(delivery, fate, co_await handling.take_released());
   }
   span.fail(failure->error);
-  const bool is_overload = failure->error.detail("reason") == "OVERLOADED" && edition::has("events.outlast_overload");
+  const bool is_overload = failure->error.detail("reason") == "OVERLOADED";
   if (!failure->at_once && (failure->error.code() == Code::kUnavailable || is_overload)) {
     const Moment now = steady_now();
     if (!delivery.unavailable_since) delivery.unavailable_since = now;
@@ -417,13 +416,6 @@ Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delive
 
 // Condemns only a copy of the delivery, because an ordinary death would move the aggregate back and could hold its key.
 Task<Fate> GroupHandler::settle_late(Delivery delivery) {
-  if (!edition::has("events.keep_late")) {
-    log::warning(
-        "an event was dropped because later versions were handled without it; raise park_limit, or use edition 2027 to "
-        "keep such events as dead letters",
-        {{"position", position_of(delivery.record).to_string()}, {"group", parts_.group}});
-    co_return Fate::kStale;
-  }
   delivery.condemned = Condemned{
       .reason = DeadReason::kPermanent,
       .error = "later versions were handled without this event; redrive it to handle it out of order, or discard it"};

@@ -3,7 +3,6 @@
 // Tests subscriptions that deliver each aggregate's events in order.
 #include <gtest/gtest.h>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/events/testing/bench.h"
 #include "skerry/testing/eventually.h"
 
@@ -136,8 +135,7 @@ TEST_F(SubscriberOrderingTest, keeps_the_aggregates_of_different_sources_apart) 
   });
 }
 
-TEST_F(SubscriberOrderingTest, in_the_edition_an_event_of_a_skipped_gap_becomes_a_dead_letter) {
-  const edition::Scoped edition;
+TEST_F(SubscriberOrderingTest, an_event_of_a_skipped_gap_becomes_a_dead_letter) {
   run([](Bench& bench) -> Task<> {
     by_sequence(bench);
     bench.options.park_limit = 0ms;
@@ -174,7 +172,7 @@ TEST_F(SubscriberOrderingTest, skips_and_reports_gap_after_timeout) {
     });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"1", "3", "4", "5"}));
-    EXPECT_EQ(bench.count("stale"), 1);
+    EXPECT_EQ(bench.count("dead"), 1);
     EXPECT_EQ(bench.metrics.gaps.with({"orders", "payment"}).value(), 1);
   });
 }

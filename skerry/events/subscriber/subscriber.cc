@@ -8,7 +8,6 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/subscriber/database_check.h"
 #include "skerry/events/subscriber/moved_keys.h"
@@ -52,7 +51,6 @@ Subscriber::Subscriber(std::unique_ptr<RecordSource> source, GroupHandler& handl
       options_(std::move(options)),
       on_one_worker_(handlers_hold_sqlite_writer(handler.parts())),
       dispatcher_(options_.limits),
-      eases_conflicts_(edition::has("events.ease_conflicts")),
       conflict_limit_(options_.limits.max_parallel),
       gate_(handler, options_.max_in_place_delay),
       replays_(handler.parts()),
@@ -418,7 +416,6 @@ void Subscriber::take_record(kafka::Record record) {
   if (const auto original = original_topics_.find(record.topic); original != original_topics_.end()) {
     return take_instruction(original->second, std::move(record));
   }
-  if (options_.on_record) options_.on_record(record);
   if (dispatcher_.awaits_first_record(where)) {
     for (const kafka::PartitionLag& lag : source_->lag()) {
       if (lag.partition == where) dispatcher_.note_log_end(where, lag.end);
@@ -535,7 +532,7 @@ void Subscriber::start_replays() {
 }
 
 void Subscriber::end(Outcome outcome) {
-  if (eases_conflicts_) conflict_limit_.note_end(std::exchange(outcome.delivery.was_slowed_by_conflicts, false));
+  conflict_limit_.note_end(std::exchange(outcome.delivery.was_slowed_by_conflicts, false));
   if (outcome.pause) {
     return dispatcher_.retry(std::move(outcome.delivery), steady_now() + *outcome.pause);
   }
@@ -548,7 +545,7 @@ void Subscriber::end(Outcome outcome) {
   if (outcome.released) dispatcher_.push_parked({.record = *std::move(outcome.released), .suspect = true});
   dispatcher_.finish(outcome.delivery);
   const GroupStore* store = handler_.parts().store;
-  if (store == nullptr || !store->housekeeping->has_rounds()) return;
+  if (store == nullptr) return;
   if (++handled_since_commit_ == 1) commit_round_ = store->housekeeping->next_round();
   // A restart counts attempts only for the first max_queued records, so the commit must stay well within them.
   if (handled_since_commit_ >= std::min(durable::kMaxRoundRows, options_.limits.max_queued / 4)) commit_round_ = {};

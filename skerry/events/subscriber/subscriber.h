@@ -53,8 +53,6 @@ struct SubscriberOptions {
   std::chrono::milliseconds unpaired_report_interval{30'000};
   /// If set, records wait for those of their key in other partitions. Must outlive the subscriber.
   MovedKeys* moved_keys = nullptr;
-  /// Sees each record that arrives from a subscribed topic. May be null.
-  std::function<void(const kafka::Record&)> on_record = nullptr;
   /// See RedriveForwarder::forward. May be null.
   std::function<Task<bool>(kafka::Record, std::int32_t)> forward = nullptr;
   /// See RedriveForwarder::looks_moved. May be null.
@@ -147,7 +145,6 @@ class Subscriber {
   const SubscriberOptions options_;
   const bool on_one_worker_;
   KeyedDispatcher dispatcher_;
-  const bool eases_conflicts_;
   ConflictLimit conflict_limit_;
   RetryGate gate_;
   ReplayControl replays_;
