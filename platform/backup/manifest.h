@@ -74,7 +74,7 @@ struct Manifest {
   std::optional<Lineage> lineage = {};
 
   std::uint64_t bytes() const;
-  /// Whether the system has run in an edition that gives its stores ids, and waits for a confirmation after a loss.
+  /// Whether `skerry run` has given the stores ids, so that the system waits for a confirmation after a loss.
   bool is_guarded() const { return lineage && !lineage->store_ids.empty(); }
   bool has_losses() const { return lineage && !lineage->losses.empty(); }
   bool has(std::string_view path) const;

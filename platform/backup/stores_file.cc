@@ -4,7 +4,6 @@
 #include "platform/settings/objection.h"
 #include "platform/settings/settings_document.h"
 #include "platform/supervisor/dev_settings.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/disk/internal/replace_file.h"
 #include "skerry/sql/options.h"
 
@@ -67,7 +66,7 @@ Stores stores_of(const DevSettings& settings) {
     stores.excluded.insert(project.backup->exclude.begin(), project.backup->exclude.end());
   }
   if (const std::string storage = certificate_storage(settings); !storage.empty())
-    (edition::has("backup.certificates") ? stores.paths : stores.unsaved).insert(resolved(storage));
+    stores.paths.insert(resolved(storage));
   return stores;
 }
 

@@ -31,8 +31,9 @@ struct Stores {
   std::set<std::string> on_servers = {};
   /// `backup.exclude`
   std::set<std::string> excluded = {};
-  /// Absolute paths of data that only `backup.include` would save, and of folders in which commands may keep some.
+  /// Absolute paths of data that only `backup.include` would save. Only files of release 0.3 and earlier list any.
   std::set<std::string> unsaved = {};
+  /// Absolute paths of the folders in which commands may keep data.
   std::set<std::string> working_directories = {};
 };
 BOOST_DESCRIBE_STRUCT(Stores, (), (paths, coupled, independent, on_servers, excluded, unsaved, working_directories))

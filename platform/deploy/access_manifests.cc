@@ -33,14 +33,14 @@ json::value selector_of(std::string_view label, const std::set<std::string>& val
 // Outgoing connections stay open, since the project file does not list what a service calls.
 void add_network_policies(Plan& plan) {
   constexpr const char* kNetworkApi = "networking.k8s.io/v1";
-  std::set<std::string> trusted(plan.kubernetes->trusted_namespaces.begin(), plan.kubernetes->trusted_namespaces.end());
+  std::set<std::string> trusted(plan.kubernetes.trusted_namespaces.begin(), plan.kubernetes.trusted_namespaces.end());
   if (std::ranges::any_of(plan.manifests, [](const json::value& one) { return one.at("kind") == "ScaledObject"; })) {
     trusted.insert("keda");
   }
   if (plan.options.knative) trusted.insert({"knative-serving", "knative-eventing", "kourier-system", "istio-system"});
   std::set<std::string> names;
   for (const auto& [name, variables] : plan.workloads) names.insert(name);
-  // By name, which also finds the pods of manifests without the section `kubernetes`, while those are replaced.
+  // By name, which also finds pods without the label `part-of` while they are replaced.
   const json::value own = selector_of("app.kubernetes.io/name", names);
   const json::value others =
       from_pattern("{namespaceSelector: $0}", selector_of("kubernetes.io/metadata.name", trusted));
@@ -78,7 +78,7 @@ void add_access_rules(Plan& plan) {
                             {apiGroups: [''], resources: [configmaps], resourceNames: [$0], verbs: [get]}])",
                         kCurrentJobs),
            plan.job_readers);
-  if (plan.kubernetes && plan.kubernetes->network_policies) add_network_policies(plan);
+  if (plan.kubernetes.network_policies) add_network_policies(plan);
 }
 
 }  // namespace skerry::platform::deploy

@@ -157,9 +157,8 @@ void add_knative_service(Plan& plan, const ServiceEntry& service, Pod& pod) {
   // Without the label, Knative would publish the service, bypassing the gateway's authentication.
   plan.add("serving.knative.dev/v1", "Service", service.name,
            from_pattern(R"({metadata: {labels: {networking.knative.dev/visibility: cluster-local}},
-                    spec: {template: {metadata: {annotations: $0, labels: $2}, spec: $1}}})",
-                        annotations, spec,
-                        plan.kubernetes ? from_pattern("{app.kubernetes.io/name: $0}", service.name) : json::value()));
+                    spec: {template: {metadata: {annotations: $0, labels: {app.kubernetes.io/name: $2}}, spec: $1}}})",
+                        annotations, spec, service.name));
 }
 
 void add_knative_events(Plan& plan) {

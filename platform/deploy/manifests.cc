@@ -20,8 +20,7 @@ Result<Plan> plan_manifests(const DeployOptions& options) {
   std::ranges::rotate(plan->manifests, plan->manifests.begin() + others);
   if (!plan->job_readers.empty())
     plan->add("v1", "ConfigMap", kCurrentJobs, from_pattern("{data: $0}", mapping_of(plan->jobs)));
-  if (!plan->kubernetes) return plan;
-  for (const auto& [name, pod] : plan->kubernetes->pods) {
+  for (const auto& [name, pod] : plan->kubernetes.pods) {
     if (plan->workloads.contains(name)) continue;
     plan->warnings.insert("kubernetes.pods." + name + " has no effect, because the project has no such pod");
   }

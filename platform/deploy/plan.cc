@@ -50,7 +50,7 @@ Result<json::value> read_as_written(const std::string& text) {
 std::string_view owner_of_name(const Plan& plan, const std::string& name) {
   if (name == "skerry") return "the platform's image";
   if (name == "kubernetes" && plan.options.namespace_name == "default") return "the API server's Service";
-  if (name == "default" && plan.kubernetes && plan.kubernetes->service_accounts) return "the namespace's own account";
+  if (name == "default" && plan.kubernetes.service_accounts) return "the namespace's own account";
   return {};
 }
 
@@ -147,15 +147,11 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   for (const std::string& pair : options.env) pairs.emplace_back(pair);
   plan.shared_env = pairs_of(pairs);
   plan.shared_env.merge(pairs_of(plan.at("/kubernetes/env")));
-  const auto given = plan.shared_env.find(edition::kVariable);
-  if (given != plan.shared_env.end() && given->second != edition::name_of(edition::current())) {
-    return fail(
-        Error::invalid_argument("{} in --env or kubernetes.env differs from the project's edition, {}; remove it, and "
-                                "set `edition` in the project file",
-                                given->first, edition::name_of(edition::current())));
-  }
-  if (edition::current() != edition::Edition::kNone)
-    plan.shared_env.emplace(edition::kVariable, edition::name_of(edition::current()));
+  // A program that was built with release 0.3 takes its behaviour from this variable.
+  std::string& chosen = plan.shared_env[edition::kVariable];
+  if (Result<> accepted = edition::check(chosen); !accepted)
+    return fail(std::move(accepted).error().annotate(fmt::format("{} in --env or kubernetes.env", edition::kVariable)));
+  chosen = "2027";
   const SettingsDocument document(plan.written);
   const SettingValue root = document.root({}, {.references = References::kExpanded});
   plan.kubernetes = read_kubernetes(root["kubernetes"], plan.project.services);
@@ -223,11 +219,11 @@ std::string Plan::image_of(std::string_view name) const {
 }
 
 PodEntry Plan::pod_entry(const std::string& name) const {
-  return kubernetes && kubernetes->pods.contains(name) ? kubernetes->pods.at(name) : PodEntry();
+  return kubernetes.pods.contains(name) ? kubernetes.pods.at(name) : PodEntry();
 }
 
 std::string Plan::listen_address(int port) const {
-  return fmt::format("{}:{}", kubernetes && kubernetes->ipv6 ? "[::]" : "0.0.0.0", port);
+  return fmt::format("{}:{}", kubernetes.ipv6 ? "[::]" : "0.0.0.0", port);
 }
 
 void Plan::add(std::string_view api_version, std::string_view kind, std::string_view name, const json::value& body) {

@@ -46,8 +46,7 @@ class Plan {
   /// The whole file, with all scalars as strings except in the services' `config`.
   json::value written;
 
-  /// Empty: the pods get nothing that this section adds.
-  std::optional<KubernetesEntry> kubernetes;
+  KubernetesEntry kubernetes;
   /// The variables of --env and `kubernetes.env`, as written.
   std::map<std::string, std::string> shared_env;
 

@@ -6,7 +6,6 @@
 
 #include "platform/deploy/manifests.h"
 #include "platform/deploy/stop_times.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::deploy {
 namespace {
@@ -25,7 +24,6 @@ std::string on_all_addresses(const Plan& plan, std::string_view option, int port
 std::string pods_service(std::string_view name) { return fmt::format("{}-pods", name); }
 
 void add_pods_service(Plan& plan, const char* name) {
-  if (!plan.kubernetes) return;
   plan.add("v1", "Service", pods_service(name),
            from_pattern("{spec: {clusterIP: None, selector: {app.kubernetes.io/name: $0}}}", name));
   plan.unregistered.emplace_back(name);
@@ -34,7 +32,6 @@ void add_pods_service(Plan& plan, const char* name) {
 // The section `telemetry`, with the platform's pods as further targets.
 json::value telemetry_section(const Plan& plan) {
   json::value section = plan.at("/telemetry");
-  if (plan.unregistered.empty()) return section;
   const json::value& written = plan.at("/telemetry/metrics/scrape/targets");
   json::array targets = written.is_array() ? written.get_array() : json::array();
   if (written.is_object()) targets.push_back(written);
@@ -76,7 +73,7 @@ void add_collector(Plan& plan) {
   pod.set_registry();
   pod.set_token(kQueryTokenVariable);
   // Its Service leads to it only while it is ready.
-  if (plan.kubernetes) pod.set("OTEL_EXPORTER_OTLP_ENDPOINT", "http://127.0.0.1:4317");
+  pod.set("OTEL_EXPORTER_OTLP_ENDPOINT", "http://127.0.0.1:4317");
   add_embedded_server(
       plan, pod, kCollectorName,
       from_pattern("[collector, $0, $1, $2, $3, $4]", file, "--allowed-host=" + plan.host_of(kCollectorName),
@@ -167,14 +164,12 @@ void adapt_route(Plan& plan, const json::object& defaults, json::value& route) {
   // All Knative services share one proxy, which picks among them by Host. The client must not make that choice.
   const json::value* preserves = (keys.contains("preserve_host") ? keys : defaults).if_contains("preserve_host");
   const auto knative = std::ranges::find_if(reached, [&](const ServiceEntry* one) { return plan.is_knative(*one); });
-  const bool is_preserved = preserves != nullptr ? !preserves->is_null() && *preserves != json::value("false")
-                                                 : edition::has("gateway.defaults.preserve_host");
-  if (knative != reached.end() && is_preserved) {
-    keys["preserve_host"] = "false";
+  if (knative != reached.end() && preserves != nullptr && !preserves->is_null() && *preserves != json::value("false")) {
     plan.warnings.insert(fmt::format(
         "the routes to {} ignore preserve_host, because Knative routes by Host; read X-Forwarded-Host instead",
         (*knative)->name));
   }
+  if (knative != reached.end()) keys["preserve_host"] = "false";
   route = std::move(adapted);
 }
 
@@ -205,19 +200,16 @@ void add_gateway(Plan& plan) {
   pod.set_collector();
   pod.set_kafka();
   pod.mount_identity(kPlatformIdentity);
-  if (edition::has("kubernetes")) {
-    // For a restart while the registry or an identity provider is down.
-    pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
-    pod.set("SKERRY_REGISTRY_CACHE", "/data/registry-cache.json");
-  }
+  // For a restart while the registry or an identity provider is down.
+  pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
+  pod.set("SKERRY_REGISTRY_CACHE", "/data/registry-cache.json");
   pod.add(from_pattern("{args: [gateway, $0, $1, $2, $3]}", file, on_all_addresses(plan, "listen", kServicePort),
                        on_all_addresses(plan, "admin", kAdminPort),
                        fmt::format("--drain-delay={}s", kGatewayDrainDelay.count())));
   pod.export_logs();
   let_gateway_finish(plan, pod);
   pod.probe_admin_port();
-  pod.add_workload("Deployment",
-                   from_pattern("{replicas: $0}", plan.kubernetes.value_or(KubernetesEntry()).gateway_instances));
+  pod.add_workload("Deployment", from_pattern("{replicas: $0}", plan.kubernetes.gateway_instances));
   add_pods_service(plan, kGatewayName);
   const bool tls = !plan.at("/gateway/tls").is_null();
   pod.add_service(
@@ -245,7 +237,7 @@ void add_triggers(Plan& plan) {
   // For the last known instances.
   pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
   pod.add(from_pattern("{args: [triggers, $0, $1]}", file, on_all_addresses(plan, "admin", kAdminPort)));
-  if (plan.kubernetes) pod.set_addresses(kServicePort);
+  pod.set_addresses(kServicePort);
   pod.export_logs();
   let_triggers_finish(plan, pod);
   pod.probe_admin_port();
@@ -295,7 +287,7 @@ json::value gateway_section(Plan& plan) {
 void add_platform(Plan& plan) {
   if (plan.text_at("/platform/etcd").empty()) {
     Pod pod(plan, kEtcdName, plan.image_of("skerry"));
-    if (plan.kubernetes) pod.set_shared("OTEL_");
+    pod.set_shared("OTEL_");
     const std::string advertise = fmt::format("--advertise=http://{}:2379", plan.host_of(kEtcdName));
     add_embedded_server(plan, pod, kEtcdName,
                         from_pattern("[etcd, $0, $1]", on_all_addresses(plan, "listen", 2379), advertise),
@@ -303,7 +295,7 @@ void add_platform(Plan& plan) {
   }
   if (plan.at("/platform/kafka").is_null()) {
     Pod pod(plan, kKafkaName, plan.image_of("skerry"));
-    if (plan.kubernetes) pod.set_shared("OTEL_");
+    pod.set_shared("OTEL_");
     json::value arguments =
         from_pattern("[kafka, $0, $1]", on_all_addresses(plan, "listen", 9092), "--advertise=" + plan.kafka_brokers());
     for (const std::string& flag : plan.project.broker.flags()) arguments.as_array().emplace_back(flag);
@@ -311,7 +303,7 @@ void add_platform(Plan& plan) {
   }
   add_gateway(plan);
   if (!plan.triggers.empty() && !plan.options.knative) add_triggers(plan);
-  if (plan.kubernetes && plan.kubernetes->dashboard) add_dashboard(plan, *plan.kubernetes->dashboard);
+  if (plan.kubernetes.dashboard) add_dashboard(plan, *plan.kubernetes.dashboard);
   // Last, because it scrapes the others.
   if (plan.text_at("/platform/otlp").empty()) add_collector(plan);
 }

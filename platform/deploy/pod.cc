@@ -66,7 +66,6 @@ Pod::Pod(Plan& plan, std::string name, const std::string& image)
                               name_, image, kUserId)) {
   const PodEntry entry = plan_.pod_entry(owner_);
   set_resources(entry.limits);
-  if (!plan_.kubernetes) return;
   add(from_pattern(R"({securityContext: {runAsGroup: $0, readOnlyRootFilesystem: $1},
                        terminationMessagePolicy: FallbackToLogsOnError})",
                    kUserId, entry.read_only_root));
@@ -156,7 +155,7 @@ void Pod::set_from_optional_secret(const std::string& name) {
   variables_.push_back(std::move(variable));
 }
 
-void Pod::set_token(const std::string& name) { set(name, "${" + name + (plan_.kubernetes ? kRandomToken : "") + "}"); }
+void Pod::set_token(const std::string& name) { set(name, "${" + name + kRandomToken + "}"); }
 
 void Pod::set_all(const json::value& env) {
   for (const auto& [name, value] : pairs_of(env)) {
@@ -237,16 +236,14 @@ void Pod::set_from_field(const std::string& name, std::string_view field) {
 void Pod::set_addresses(int port) {
   set_from_field("POD_IP", "status.podIP");
   // Skerry also reads an IPv4 address in brackets.
-  const char* own = plan_.kubernetes && plan_.kubernetes->ipv6 ? "[$(POD_IP)]" : "$(POD_IP)";
+  const char* own = plan_.kubernetes.ipv6 ? "[$(POD_IP)]" : "$(POD_IP)";
   set_verbatim("SKERRY_LISTEN", plan_.listen_address(port));
   set_verbatim("SKERRY_ADVERTISE", fmt::format("{}:{}", own, port));
   // `kubectl port-forward` connects to the pod's loopback address.
-  set_verbatim("SKERRY_ADMIN",
-               plan_.kubernetes ? plan_.listen_address(kAdminPort) : fmt::format("{}:{}", own, kAdminPort));
+  set_verbatim("SKERRY_ADMIN", plan_.listen_address(kAdminPort));
 }
 
 void Pod::export_logs() {
-  if (!plan_.kubernetes) return;
   set_collector();
   set("OTEL_LOGS_EXPORTER", "otlp");
 }
@@ -315,7 +312,6 @@ void Pod::probe_admin_port(std::optional<std::chrono::milliseconds> start_timeou
                readinessProbe: {httpGet: {path: /ready, port: $0}, periodSeconds: 2}})",
                    kAdminPort,
                    std::chrono::ceil<ProbePeriods>(start_timeout.value_or(std::chrono::minutes(5))).count()));
-  if (!plan_.kubernetes) return;
   add(from_pattern("{ports: [{name: admin, containerPort: $0}]}", kAdminPort));
   annotations_["prometheus.io/scrape"] = "true";
   annotations_["prometheus.io/port"] = std::to_string(kAdminPort);
@@ -325,7 +321,7 @@ void Pod::allow_for_stop(std::chrono::milliseconds time) {
   grace_period_ = std::max(grace_period_, std::chrono::ceil<std::chrono::seconds>(time) + kTimeAfterDrain);
 }
 
-std::string Pod::account() const { return plan_.kubernetes && plan_.kubernetes->service_accounts ? owner_ : "default"; }
+std::string Pod::account() const { return plan_.kubernetes.service_accounts ? owner_ : "default"; }
 
 json::value Pod::spec() const {
   plan_.workloads[name_] = defined_;
@@ -333,10 +329,9 @@ json::value Pod::spec() const {
   merge_json(container, from_pattern("{env: $0, volumeMounts: $1}", variables_, mounts_));
   // Service links would define variables such as SKERRY_ETCD_PORT.
   json::value pod = from_pattern("{enableServiceLinks: false, containers: [$0], volumes: $1}", container, volumes_);
-  if (!plan_.kubernetes) return pod;
-  if (plan_.kubernetes->service_accounts) plan_.accounts.insert(owner_);
+  if (plan_.kubernetes.service_accounts) plan_.accounts.insert(owner_);
   json::array secrets;
-  for (const std::string& name : plan_.kubernetes->image_pull_secrets)
+  for (const std::string& name : plan_.kubernetes.image_pull_secrets)
     secrets.push_back(from_pattern("{name: $0}", name));
   merge_json(pod, from_pattern("{serviceAccountName: $0, imagePullSecrets: $1}", account(), secrets));
   return pod;
@@ -349,16 +344,16 @@ json::value Pod::pod_template() const {
                                grace_period_.count(), kUserId, init_containers_,
                                mapping_of(plan_.pod_entry(owner_).node_selector)));
   return from_pattern(
-      "{metadata: {labels: {app.kubernetes.io/name: $0, app.kubernetes.io/part-of: $1}, annotations: $2}, spec: $3}",
-      name_, plan_.kubernetes ? json::value("skerry") : json::value(),
-      plan_.kubernetes ? mapping_of(annotations_) : json::value(), pod);
+      "{metadata: {labels: {app.kubernetes.io/name: $0, app.kubernetes.io/part-of: skerry}, annotations: $1}, spec: "
+      "$2}",
+      name_, mapping_of(annotations_), pod);
 }
 
 void Pod::add_workload(std::string_view kind, const json::value& extra) const {
   const json::value selector = from_pattern("{matchLabels: {app.kubernetes.io/name: $0}}", name_);
   json::value workload = extra;
   merge_json(workload, from_pattern("{selector: $0, template: $1}", selector, pod_template()));
-  if (plan_.kubernetes && (kind == "Deployment" || defined_.contains("SKERRY_SLOTS"))) {
+  if (kind == "Deployment" || defined_.contains("SKERRY_SLOTS")) {
     // A second constraint for nodes would do nothing in a cluster without zones: the scheduler skips the nodes that
     // lack the label of any constraint.
     merge_json(workload, from_pattern(R"({template: {spec: {
@@ -389,7 +384,7 @@ void Pod::add_job(std::optional<std::uint32_t> max_retries) const {
 void Pod::add_service(const json::value& ports, std::uint32_t slots) const {
   json::value service = from_pattern("{spec: {selector: {app.kubernetes.io/name: $0}, ports: $1}}", name_, ports);
   // The registry kubernetes:// skips the Services with this label.
-  if (plan_.kubernetes && name_.starts_with("skerry-")) {
+  if (name_.starts_with("skerry-")) {
     merge_json(service, from_pattern("{metadata: {labels: {app.kubernetes.io/component: skerry-platform}}}"));
   }
   if (slots > 0)

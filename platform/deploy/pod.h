@@ -47,7 +47,7 @@ class Pod {
   void set_addresses(int port);
   /// Sets a variable to a field of the pod itself, such as status.podIP.
   void set_from_field(const std::string& name, std::string_view field);
-  /// Makes a Skerry program send its logs to the collector, if the project has the section `kubernetes`.
+  /// Makes a Skerry program send its logs to the collector.
   void export_logs();
   /// Whether set_registry() has given the pod its own cluster as the registry.
   bool watches_endpoints() const { return watches_endpoints_; }

@@ -33,7 +33,7 @@ void set_library_variables(Plan& plan, const ServiceEntry& service, Pod& pod) {
   } else {
     pod.set("SKERRY_REGISTRY", "none");
     // Knative allows no admin port to scrape.
-    if (plan.kubernetes) pod.set("OTEL_METRICS_EXPORTER", "otlp");
+    pod.set("OTEL_METRICS_EXPORTER", "otlp");
   }
   pod.export_logs();
   // The default is one worker for each processor of the node.
@@ -135,12 +135,12 @@ void probe_command(const Plan& plan, const ServiceEntry& service, Pod& pod) {
   pod.add(from_pattern("{livenessProbe: $0}", probe));
 }
 
-void expose_pods(const Plan& plan, const ServiceEntry& service, const Pod& pod) {
+void expose_pods(const ServiceEntry& service, const Pod& pod) {
   if (service.health_check == kNoHealthCheck) return;
   // The registry kubernetes:// knows only the ports of the Service.
   const json::value admin = from_pattern("{name: admin, port: $0}", kAdminPort);
   pod.add_service(from_pattern("[{name: http, port: 80, targetPort: $0}, $1]", Plan::serving_port(service),
-                               plan.kubernetes && pod.watches_endpoints() ? admin : json::value()),
+                               pod.watches_endpoints() ? admin : json::value()),
                   service.slots);
 }
 
@@ -162,7 +162,7 @@ void add_slots(Plan& plan, const ServiceEntry& service, Pod& pod) {
                               spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: $2}}}}]})",
                                                service.slots, service.name, plan.options.volume_size,
                                                min_ready_seconds(plan, service)));
-  expose_pods(plan, service, pod);
+  expose_pods(service, pod);
 }
 
 void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
@@ -200,7 +200,7 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   pod.add_workload("Deployment",
                    from_pattern("{replicas: $0, strategy: $1, progressDeadlineSeconds: $2, minReadySeconds: $3}",
                                 is_scaled ? json::value() : json::value(replicas), strategy, progress, ready));
-  expose_pods(plan, service, pod);
+  expose_pods(service, pod);
 }
 
 Pod pod_of(Plan& plan, const ServiceEntry& service) {

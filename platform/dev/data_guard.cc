@@ -16,7 +16,6 @@
 #include "skerry/async/internal/periodic.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/sql/database.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -137,7 +136,7 @@ Task<DataGuard::Checked> DataGuard::check(const DevSettings* next) {
   // A service may have created its database since the last look.
   if (has_started_) co_await blocking([this] { look_now(); });
   checked.stores = co_await blocking([&] { return backup::observe_stores(*next, identity_.stores); });
-  if (edition::has("data.confirm")) co_await identify_servers(&checked);
+  co_await identify_servers(&checked);
   co_await blocking([&]() -> Result<> {
     checked.programs = release::compare_programs(*next);
     find_changes(checked);
@@ -178,20 +177,19 @@ Task<> DataGuard::look_for_absent_databases() {
 
 void DataGuard::find_changes(Checked& checked) const {
   const DevSettings& settings = *checked.settings;
-  backup::Changes& serious = edition::has("data.confirm") ? checked.guarded : checked.tolerated;
   const std::vector<backup::Store> targets = backup::move_targets(settings.data);
-  if (is_new_ && !unrestored_.empty()) serious.insert(unrestored_);
-  if (identity_.id.empty() && targets.empty()) compare_with_listed_paths(settings, serious);
+  if (is_new_ && !unrestored_.empty()) checked.guarded.insert(unrestored_);
+  if (identity_.id.empty() && targets.empty()) compare_with_listed_paths(settings, checked.guarded);
   for (const backup::StoreChange& change : backup::compare_stores(settings.data, identity_.stores, checked.stores)) {
     const auto is_its_target = [&](const backup::Store& target) {
       return checked.stores.contains(change.role) && backup::is_same_server(target, checked.stores.at(change.role));
     };
     if (identity_.stores.at(change.role).is_local() && std::ranges::any_of(targets, is_its_target)) continue;
     // Developers delete a database to start afresh.
-    (change.is_in_place && !settings.options.is_production ? checked.tolerated : serious).insert(change.text);
+    (change.is_in_place && !settings.options.is_production ? checked.tolerated : checked.guarded).insert(change.text);
   }
   for (const std::string& dropped : checked.programs.dropped) {
-    if (std::ranges::count(identity_.dropped_releases, dropped) == 0) serious.insert(dropped);
+    if (std::ranges::count(identity_.dropped_releases, dropped) == 0) checked.guarded.insert(dropped);
   }
 }
 
@@ -204,7 +202,7 @@ void DataGuard::accept(Checked checked, bool spends_notes) {
   for (const std::string& change : checked.tolerated) terminal_->say("warning: " + change);
   for (const std::string& change : checked.guarded) terminal_->note_change({"restart"}, {}, "confirmed: " + change);
   const backup::Path data = checked.settings->data;
-  const bool gives_ids = checked.settings->options.is_production && edition::has("data.confirm");
+  const bool gives_ids = checked.settings->options.is_production;
   backup::carry_over(data, identity_.stores, checked.stores);
   for (auto& [role, store] : checked.stores) {
     if (store.is_unused) continue;

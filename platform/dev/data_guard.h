@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // DataGuard compares the stores and releases that settings lead to with those that the system has last run on, before
-// any service gets those settings. A change that leaves data behind waits for `skerry confirm`; without an edition, it
-// is only a warning.
+// any service gets those settings. A change that leaves data behind waits for `skerry confirm`.
 #pragma once
 
 #include <memory>

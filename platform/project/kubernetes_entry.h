@@ -57,7 +57,7 @@ struct KubernetesEntry {
   void declare(Fields& fields);
 };
 
-/// Empty if the section is missing or false.
-std::optional<KubernetesEntry> read_kubernetes(const SettingValue& section, const std::vector<ServiceEntry>& services);
+/// The defaults if the section is missing or `true`.
+KubernetesEntry read_kubernetes(const SettingValue& section, const std::vector<ServiceEntry>& services);
 
 }  // namespace skerry::platform

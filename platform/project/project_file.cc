@@ -58,8 +58,7 @@ struct ProjectSections {
     fields.custom<std::optional<BackupEntry>>("backup", "Scheduled backups of the data directory.");
     fields.custom<std::vector<EnvFile>>("env_file",
                                         "Files such as `.env` with the variables that this file refers to.");
-    fields.custom<std::optional<KubernetesEntry>>("kubernetes",
-                                                  "Makes `skerry deploy` write manifests for production.");
+    fields.custom<std::optional<KubernetesEntry>>("kubernetes", "Settings for the manifests of `skerry deploy`.");
   }
 };
 

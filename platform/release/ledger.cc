@@ -12,7 +12,6 @@
 #include "platform/backup/saved_releases.h"
 #include "platform/image/elf_program.h"
 #include "platform/release/stored_folder.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/disk/internal/replace_file.h"
 
@@ -254,7 +253,7 @@ Result<> store_program(const std::filesystem::path& data, const std::string& ser
 
 Result<> protect_program(const std::filesystem::path& program) {
   const std::filesystem::path folder = program.parent_path();
-  const bool is_writable = !edition::has("release.read_only") || has_more_than_a_program(folder);
+  const bool is_writable = has_more_than_a_program(folder);
   if (::chmod(folder.c_str(), is_writable ? S_IRWXU : S_IRUSR | S_IXUSR) == 0 || errno == ENOENT || is_writable)
     return {};
   return fail(system_error(errno, "cannot make read-only " + folder.string()));

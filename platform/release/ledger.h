@@ -98,7 +98,7 @@ std::filesystem::path stored_program(const std::filesystem::path& data, const st
 /// cannot run it. With `release.is_folder`, `program` is what store_folder() takes.
 Result<> store_program(const std::filesystem::path& data, const std::string& service,
                        const std::filesystem::path& program, Release& release);
-/// Makes the program's folder read-only if the edition says so, and the program has not written there yet.
+/// Makes the program's folder read-only, unless the program has already written there.
 Result<> protect_program(const std::filesystem::path& program);
 /// The folders of the service's releases in which a program has left files.
 std::vector<std::string> folders_with_data(const std::filesystem::path& data, const std::string& service);

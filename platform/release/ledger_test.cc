@@ -8,7 +8,6 @@
 
 #include "platform/backup/cut.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::release {
 namespace {
@@ -111,8 +110,7 @@ TEST_F(StoredReleases, what_a_program_has_written_beside_itself_is_never_removed
   EXPECT_EQ(folders_with_data(data_, "todo"), std::vector<std::string>{data_ / "releases/todo/2"});
 }
 
-TEST_F(StoredReleases, the_edition_makes_the_folder_read_only_until_it_is_removed) {
-  const edition::Scoped edition;
+TEST_F(StoredReleases, the_folder_is_read_only_until_it_is_removed) {
   using std::filesystem::perms;
   for (int i = 0; i < 2; ++i) ASSERT_EQ(refusal_of("#!/bin/sh\n"), "");
   EXPECT_EQ(std::filesystem::status(data_ / "releases/todo/2").permissions(), perms::owner_read | perms::owner_exec);

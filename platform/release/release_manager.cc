@@ -24,7 +24,6 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::platform::release {
@@ -43,11 +42,6 @@ std::string obstacle_to_release(const SupervisedService& service) {
   if (entry.once) return "it runs once; change its command in the project file";
   if (service.awaits_release()) return "it waits for its dependencies; see skerry ctl ps";
   if (service.is_stopped()) return "it is stopped; start it first";
-  if (is_released_in_place(entry)) return {};
-  if (has_fixed_port(entry))
-    return "two versions cannot share its fixed port; let it listen on $PORT, or use edition 2027";
-  if (entry.restart_order == "stop_first")
-    return "two versions would run at once, which its restart_order forbids; edition 2027 stops the old one first";
   return {};
 }
 
@@ -550,7 +544,7 @@ Task<bool> ReleaseManager::examine(SupervisedService* service, ProcessOptions pr
     if (!loaded) co_return std::move(loaded).error().annotate(source + " cannot be loaded");
     co_return false;
   }
-  if (marks.describes_itself && edition::has("platform.describe")) {
+  if (marks.describes_itself) {
     auto described = co_await context_.side_runs.describe(program, timeout).result();
     if (!described) co_return std::move(described).error().annotate(source + " --describe failed");
     if (!described->error.empty())

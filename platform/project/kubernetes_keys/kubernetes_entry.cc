@@ -6,7 +6,6 @@
 #include "platform/project/name_pairs.h"
 #include "platform/project/service_entry.h"
 #include "platform/settings/fields.h"
-#include "platform/settings/project_edition.h"
 
 namespace skerry::platform {
 namespace {
@@ -93,12 +92,14 @@ void KubernetesEntry::declare(Fields& fields) {
   }
 }
 
-std::optional<KubernetesEntry> read_kubernetes(const SettingValue& section, const std::vector<ServiceEntry>& services) {
-  std::optional<KubernetesEntry> entry;
-  use_edition_default("kubernetes", entry);
-  if (section.is_written() && !section.is_set()) section.refuse("expected true, false or a mapping");
+KubernetesEntry read_kubernetes(const SettingValue& section, const std::vector<ServiceEntry>& services) {
+  std::optional<KubernetesEntry> entry = KubernetesEntry();
   if (section.is_set()) read_setting(section, entry);
-  if (!entry || entry->pods.empty()) return entry;
+  if (!entry || (section.is_written() && !section.is_set())) {
+    section.refuse("expected a mapping, such as {network_policies: false}; remove the key for the defaults");
+    return {};
+  }
+  if (entry->pods.empty()) return *std::move(entry);
   std::vector<std::string_view> names{"skerry-gateway",   "skerry-etcd",      "skerry-kafka",
                                       "skerry-collector", "skerry-dashboard", "skerry-triggers"};
   for (const ServiceEntry& service : services) names.emplace_back(service.name);
@@ -108,7 +109,7 @@ std::optional<KubernetesEntry> read_kubernetes(const SettingValue& section, cons
     const SettingValue written = section["pods"][name];
     if (written.is_sound()) check_pod(written, pod, service != services.end() ? &*service : nullptr);
   }
-  return entry;
+  return *std::move(entry);
 }
 
 }  // namespace skerry::platform

@@ -66,7 +66,7 @@ bool has_fixed_port(const ServiceEntry& service) {
 }
 
 bool is_released_in_place(const ServiceEntry& service) {
-  return service.slots > 0 || (edition::has("release.in_place") && service.restart_order != "start_first");
+  return service.slots > 0 || service.restart_order != "start_first";
 }
 
 // Any route may lead to the service, through other services.
