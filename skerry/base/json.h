@@ -2,8 +2,8 @@
 //
 // Converts between JSON and structs, for request bodies, configuration and registry values. Each struct needs one
 // BOOST_DESCRIBE_STRUCT line. If a document does not match the struct, the error names the field. A missing key leaves
-// the member's default, unless the struct lists the field as required. In edition 2027, a member without a default is
-// required too; see docs/build/models.md.
+// the member's default. It is an error if the member has none, or if the struct lists the field as required; see
+// docs/build/models.md.
 //
 //   struct Item {
 //     std::string sku;
@@ -75,8 +75,8 @@ struct JsonOptions {
   std::size_t max_field_errors = 20;
   /// Set it to false for stored data, which may be older than the rules. validate() runs in any case.
   bool check_rules = true;
-  /// In edition 2027, a member without a default is required. Set this or `check_rules` to false for data that may be
-  /// older than the member.
+  /// A member without a default is required. Set this or `check_rules` to false for data that may be older than the
+  /// member.
   bool require_members = true;
 };
 
@@ -108,8 +108,8 @@ Result<T> parse_json(std::string_view text, const JsonOptions& options = {}) {
 }
 
 /// Serializes a T on one line, with fields in the order of the struct's description. NaN and infinity become null.
-/// In edition 2027, invalid UTF-8 becomes U+FFFD, and an unset Date or Decimal or an undescribed enumerator is a panic.
-/// Without it, they are written as they are, with a warning, and parsers will reject the result.
+/// Invalid UTF-8 becomes U+FFFD. An unset Date or Decimal or an undescribed enumerator is a panic, because it could not
+/// be read back. So is NaN or infinity in JSON that is stored or published.
 template <class T>
 std::string to_json(const T& source) {
   JsonWriter out(BrokenUtf8::kKeep);

@@ -10,7 +10,6 @@
 
 #include "skerry/base/check.h"
 #include "skerry/base/internal/decimal_text.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/error_list.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
@@ -174,8 +173,7 @@ Result<std::string> read_decimal_text(const JsonPlace& place) {
   std::string_view given;
   const bool has_exponent =
       !value.get(given) && given.find_first_of("eE") != std::string_view::npos && split_decimal(given);
-  if ((value.is_string() && !has_exponent) || (!place.takes_number && !edition::has("mapping.decimal_values")))
-    return read_string(place);
+  if (value.is_string() && !has_exponent) return read_string(place);
   if (!has_exponent && !value.is_number()) return fail(mismatch(place, "a decimal number"));
   if (!has_exponent && value.type() != dom::element_type::DOUBLE) return shown(document_of(value));
   const JsonPlace* root = &place;
@@ -378,13 +376,9 @@ std::string WrittenJson::take(JsonWriter& out, std::string_view type) {
   if (json_purpose == JsonPurpose::kUnchecked) return text;
   if (unreadable != nullptr) {
     const std::string problem = fmt::format("the JSON of {} could not be read back: it has {}", type, unreadable);
-    if (refuses_unreadable(problem)) throw ValuePanic(problem);  // tidy: allow(throw) panic() is a layer above
+    throw ValuePanic(problem);  // tidy: allow(throw) panic() is a layer above
   }
   if (json_purpose == JsonPurpose::kStorage || is_utf8(text)) return text;
-  if (json_purpose != JsonPurpose::kResponse && !edition::has("mapping.invalid_utf8")) {
-    warn_of_mapping(fmt::format("the JSON of {} has invalid UTF-8; convert the text, or use a Blob", type));
-    return text;
-  }
   std::string valid;
   append_valid_utf8(valid, text);
   return valid;
@@ -401,7 +395,7 @@ void write_double(JsonWriter& out, double value) {
 }
 
 void write_float(JsonWriter& out, float value) {
-  if (std::isfinite(value) && edition::has("mapping.short_floats")) {
+  if (std::isfinite(value)) {
     // A reader parses a double first, which turns a few of the shortest texts into another float.
     const std::string text = fmt::format("{}", value);
     const double read = parse_number<double>(text).value_or(0);

@@ -56,7 +56,6 @@ struct JsonPlace {
   std::size_t index = 0;  // in an array
   bool in_array = false;
   bool lists_errors = false;  // here and below, reading goes on after an invalid field
-  bool takes_number = false;  // for a Decimal, in every edition
   std::size_t depth = 0;
   NumberTexts* numbers = nullptr;  // at the root, if the text of the document is known
 
@@ -134,8 +133,7 @@ void write_enumerator(JsonWriter& out, const char* name);
 class JsonPurpose {
  public:
   enum Kind : std::uint8_t {
-    kUnknown,
-    kResponse,   // invalid UTF-8 is replaced in every edition
+    kUnknown,    // invalid UTF-8 is replaced
     kStorage,    // invalid UTF-8 is kept, so that the store refuses it rather than hold changed data
     kUnchecked,  // the reader copes with any fault
   };
@@ -155,7 +153,7 @@ class WrittenJson {
   static void note_unreadable(JsonWriter& out, const char* what) {
     if (what != nullptr) out.unreadable_ = what;
   }
-  /// Takes the text, and treats its faults as the edition and the JsonPurpose say.
+  /// Takes the text, and treats its faults as the JsonPurpose says.
   static std::string take(JsonWriter& out, std::string_view type);
 };
 
@@ -306,7 +304,7 @@ bool may_keep_member(const T& defaults) {
   }
 }
 
-/// Whether a missing key is an error in every edition, and also in an event.
+/// Whether a missing key is an error even in data that may be older than the member, such as an event.
 template <class T, class D>
 bool is_required_member() {
   if constexpr (CheckedStruct<T> && std::default_initializable<T>) {
@@ -382,20 +380,13 @@ bool lacks_default() {
   }
 }
 
-/// For the schemas of requests and configurations, which must agree with refuses_absence().
+/// For the schemas of requests and configurations, which must agree with read_struct().
 template <class T, class D>
 bool is_required_input() {
   if constexpr (NeedsDefault<T, D>) {
-    if (requires_members() && lacks_default<T, D>()) return true;
+    if (lacks_default<T, D>()) return true;
   }
   return is_required_member<T, D>();
-}
-
-template <class T, class D>
-bool refuses_absence(const JsonPlace& place) {
-  static constinit std::atomic<bool> has_warned{false};
-  return checks_members(place) && lacks_default<T, D>() &&
-         refuses_missing_member(kNameOfType<T>, kJsonKey<T, D>, has_warned);
 }
 
 /// Moves a leaf's value into the field.
@@ -476,8 +467,7 @@ Result<> read_union(const JsonPlace& place, T& out) {
 }
 
 template <class M>
-Result<> read_with_rule(JsonPlace place, const MemberRule<M>& rule, const TextPattern* pattern, M& out) {
-  place.takes_number = rule.constraints.is_number;
+Result<> read_with_rule(const JsonPlace& place, const MemberRule<M>& rule, const TextPattern* pattern, M& out) {
   const auto read = [&out](const JsonPlace& at) { return read_json(at, out); };
   if (!checks_rules(place)) return read(place);
   if (Result<> done = read_constrained(place, rule.constraints, pattern, read); !done) return done;
@@ -508,7 +498,7 @@ Result<> read_struct(const JsonPlace& place, T& out) {
     if (!member) {
       bool is_missing = std::bool_constant<is_required<T>(kJsonKey<T, D>)>::value;
       if constexpr (CheckedStruct<T>) is_missing = is_missing || (checks_rules(place) && is_required_member<T, D>());
-      if constexpr (NeedsDefault<T, D>) is_missing = is_missing || refuses_absence<T, D>(place);
+      if constexpr (NeedsDefault<T, D>) is_missing = is_missing || (checks_members(place) && lacks_default<T, D>());
       if (is_missing) goes_on = add_error(place, result, missing_field(place, kJsonKey<T, D>));
     } else if constexpr (!maps_to_json<MemberType<T, D>>(true)) {
       refuse_member<D::pointer>();

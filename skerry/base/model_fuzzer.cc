@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A value that was read survives writing and reading it again, and a list of invalid fields stays within its limit.
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/model.h"
 #include "skerry/base/time_types.h"
 
@@ -37,7 +36,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   model_fuzzer::check<model_fuzzer::Sample>(text);
   model_fuzzer::check_strings<Timestamp, std::chrono::system_clock::time_point, Date, std::chrono::nanoseconds,
                               std::chrono::hours, Decimal, Uuid, Blob, TimeOfDay, Interval>(text);
-  const edition::Scoped edition;
   model_fuzzer::check<std::map<std::string, std::vector<Decimal>>>(text);
   return 0;
 }

@@ -7,7 +7,6 @@
 #include <unordered_set>
 
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/edition.h"
 
 namespace {
 struct Sku {
@@ -117,9 +116,7 @@ TEST(Model, value_types_can_be_formatted_and_hashed) {
   EXPECT_NE(ValueHash()(2026y / 1 / 31), ValueHash()(2026y / 2 / 1));
 }
 
-TEST(Model, a_float_is_written_with_its_own_digits_in_the_edition) {
-  EXPECT_EQ(to_json(0.1F), "0.10000000149011612");
-  const edition::Scoped edition;
+TEST(Model, a_float_is_written_with_its_own_digits) {
   EXPECT_EQ(to_json(0.1F), "0.1");
   for (const float number : {7.038531e-26F, std::numeric_limits<float>::max(), std::numeric_limits<float>::min()})
     EXPECT_EQ(parse_json<float>(to_json(number)), number);

@@ -125,7 +125,7 @@ class FieldRules {
 
   /// The key must be present, even if the default is valid. An optional may still be null.
   constexpr FieldRules required() { return set(whole().is_required, true); }
-  /// The key may be missing in edition 2027, although the default is empty. The default must still meet the rules.
+  /// The key may be missing, although the default is empty. The default must still meet the rules.
   constexpr FieldRules defaulted() { return set(whole().is_defaulted, true); }
   /// An optional or a Patch may be absent, but not null.
   constexpr FieldRules not_null() { return set(whole().constraints.refuses_null, true); }

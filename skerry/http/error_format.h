@@ -36,11 +36,7 @@ struct ErrorFormat {
 /// client may know, and status_of(error) is the response's status. It must be thread-safe.
 template <class F>
 ErrorFormat error_format(F body_of, ErrorFormatOptions options = {}) {
-  return {.write =
-              [body_of = std::move(body_of)](const Error& error) {
-                const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kResponse);
-                return to_json(body_of(error));
-              },
+  return {.write = [body_of = std::move(body_of)](const Error& error) { return to_json(body_of(error)); },
           .shape = &internal::shape_of<std::invoke_result_t<const F&, const Error&>>,
           .options = options};
 }

@@ -78,7 +78,6 @@ concept JsonContent = skerry::internal::DescribedStruct<T> || skerry::internal::
                       skerry::internal::kIsVector<T> || skerry::internal::kIsStringMap<T>;
 template <JsonContent T>
 Response json(const T& content, int status = 200) {
-  const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kResponse);
   return json(to_json(content), status);
 }
 

@@ -4,12 +4,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/sql/backend/answer.h"
 #include "skerry/sql/backend/tokens.h"
 #include "skerry/sql/backend/unique_key.h"
 #include "skerry/sql/sqlite/error.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::sql {
 namespace {
@@ -58,13 +56,8 @@ Task<std::int64_t> internal::changes_of(Task<Answer> answer) {
   co_return whole.changes;
 }
 
-Result<> internal::check_one_result(const Answer& answer, bool is_mapped) {
+Result<> internal::check_one_result(const Answer& answer) {
   if (answer.result_sets.empty() || answer.result_sets[0].size() == answer.rows.size()) return {};
-  if (!is_mapped && !edition::has("sql.separate_results")) {
-    log::warning(
-        "a procedure's results are joined, which edition 2027 refuses; call it in batch() and read result_sets");
-    return {};
-  }
   return fail(Error::internal("the procedure returned {} results; call it in batch() and read result_sets",
                               answer.result_sets.size())
                   .as_server_fault());

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SQL that is valid but seldom meant: it is logged, or refused with DatabaseOptions::strict.
+// SQL that is valid but seldom meant: it is refused, or only logged without DatabaseOptions::strict.
 #include <string>
 #include <vector>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/sql/database.h"
 #include "skerry/sql/testing/captured_log.h"
 #include "skerry/sql/testing/helpers.h"
@@ -43,13 +42,6 @@ class HazardsTest : public SqlTest {
     EXPECT_TRUE(!logged.starts_with("error ") && logged.contains(words)) << logged;
     const std::string refused = outcome(true, body);
     EXPECT_TRUE(refused.starts_with("error ") && refused.contains(words)) << refused;
-  }
-
-  void expect_hazard_of_edition(std::string_view words, const std::function<Task<>(Database&)>& body) {
-    const std::string logged = outcome(true, body);
-    EXPECT_TRUE(!logged.starts_with("error ") && logged.contains(words)) << logged;
-    const edition::Scoped edition;
-    expect_hazard(words, body);
   }
 
   void expect_harmless(const std::function<Task<>(Database&)>& body) {
@@ -151,28 +143,27 @@ TEST_F(HazardsTest, a_duration_whose_unit_is_unknown) {
                           "select ms = ?1, unixepoch() - ?1 from s", "select ms < unixepoch() * 1000 - ? from s",
                           "select ms + ? < unixepoch() * 1000 from s", "select unixepoch() * 1000 - ms > ? from s"}) {
     SCOPED_TRACE(sql);
-    expect_hazard_of_edition(".count()", [sql](Database& db) -> Task<> {
+    expect_hazard(".count()", [sql](Database& db) -> Task<> {
       co_await db.execute(kSessionsSchema);
       co_await db.query(sql, std::chrono::hours(24));
     });
   }
   for (const char* sql : {"select ms < ? - ? from s", "select ? - ms > ? from s", "select ?1 > ms + ?2 from s"}) {
-    expect_hazard_of_edition(".count()", [sql](Database& db) -> Task<> {
+    expect_hazard(".count()", [sql](Database& db) -> Task<> {
       co_await db.execute(kSessionsSchema);
       co_await db.query(sql, 1'700'000'000'000, std::chrono::hours(24));
     });
   }
-  const auto with_values = [](Database& db) -> Task<> {
-    co_await db.query("select unixepoch() - ?", values(std::chrono::hours(4321)));
-  };
-  EXPECT_TRUE(outcome(false, with_values).contains("sql::values()"));
+  expect_harmless([](Database& db) -> Task<> {
+    co_await expect_equal(db.one<int>("select unixepoch('1970-01-02') - ?", values(std::chrono::hours(1))), 82'800);
+  });
 }
 
 TEST_F(HazardsTest, a_decimal_that_is_ordered_as_text) {
   for (const char* sql : {"select tx > ? from s", "select max(tx, ?) from s", "select tx ->> 'a' < ? from s",
                           "select max(d) > ? from s", "select owed = ? from v",
                           "select owed collate decimal > ? from v", "select json_extract(tx, '$.a') <> ? from s"}) {
-    expect_hazard_of_edition("collate decimal", [sql](Database& db) -> Task<> {
+    expect_hazard("collate decimal", [sql](Database& db) -> Task<> {
       co_await db.execute(kSessionsSchema);
       co_await db.execute("create view v as select sum(p) owed from s");
       co_await db.query(sql, Decimal{"9.5"});
@@ -216,16 +207,13 @@ TEST_F(HazardsTest, a_midnight_beside_a_date) {
       EXPECT_EQ(co_await db.exactly_one<int>("select count(*) from days where " + test, day), 2) << test;
     co_await expect_equal(db.exactly_one<int>("select count(*) from days where due between ? and ?", day, day), 2);
   });
-  expect_hazard_of_edition("pass a Date", [day](Database& db) -> Task<> {
+  expect_hazard("pass a Date", [day](Database& db) -> Task<> {
     co_await db.execute("create table days (due date)");
     co_await db.query("select due = ? from days", day);
   });
 }
 
-TEST(SqlEdition, makes_strict_and_utc_the_defaults) {
-  EXPECT_FALSE(DatabaseOptions().strict);
-  EXPECT_EQ(DatabaseOptions().postgres.time_zone, "");
-  const edition::Scoped edition;
+TEST(SqlOptions, strict_and_utc_are_the_defaults) {
   EXPECT_TRUE(DatabaseOptions().strict);
   EXPECT_EQ(DatabaseOptions().postgres.time_zone, "UTC");
 }

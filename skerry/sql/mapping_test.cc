@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What edition 2027 refuses to write to a row, or to read from one.
-#include "skerry/base/internal/edition.h"
+// What Skerry refuses to write to a row, or to read from one.
 #include "skerry/base/model.h"
 #include "skerry/sql/database.h"
 #include "skerry/sql/json.h"
-#include "skerry/sql/testing/captured_log.h"
 #include "skerry/sql/testing/helpers.h"
 
 namespace skerry::sql::mapping_test {
@@ -30,23 +28,18 @@ Task<> expect_refused(Task<T> task, Code code, std::string words) {
 
 class SqlMapping : public SqlTest {
  protected:
-  /// Runs body(db) on a new strict database, and returns the log.
-  std::string log_of(edition::Edition selected, const std::function<Task<>(Database&)>& body) {
-    const edition::Scoped edition(selected);
-    CapturedLog log;
+  void with_notes(const std::function<Task<>(Database&)>& body) {
     const Result<> done = run([&]() -> Task<> {
-      const telemetry::AttachTelemetry attached(log.telemetry());
-      auto db = co_await Database::open({.path = path("mapping"), .strict = true});
+      auto db = co_await Database::open({.path = path("mapping")});
       co_await db->execute("create table notes (v text)");
       co_await body(*db);
     });
     EXPECT_TRUE(done) << done.error().to_string();
-    return log.take();
   }
 };
 
 TEST_F(SqlMapping, what_could_not_be_read_back_is_not_stored) {
-  log_of(edition::kLatest, [](Database& db) -> Task<> {
+  with_notes([](Database& db) -> Task<> {
     co_await expect_refused(db.execute(kInsert, Species::kUndescribed), Code::kInternal, "BOOST_DESCRIBE_ENUM");
     co_await expect_refused(db.execute(kInsert, Animal().born), Code::kInternal, "argument 1 has a Date");
     co_await expect_refused(db.execute(kInsert, std::vector<Decimal>(1)), Code::kInternal, "a Decimal");
@@ -63,19 +56,10 @@ TEST_F(SqlMapping, what_could_not_be_read_back_is_not_stored) {
   });
 }
 
-TEST_F(SqlMapping, without_the_edition_it_is_stored_with_a_warning) {
-  const std::string log = log_of(edition::Edition::kNone, [](Database& db) -> Task<> {
-    co_await db.execute(kInsert, Species::kUndescribed);
-    co_await expect_equal(db.one<std::string>("select v from notes"), "1");
-    co_await db.execute(kInsert, "caf\xE9");
-  });
-  EXPECT_TRUE(log.contains("BOOST_DESCRIBE_ENUM")) << log;
-}
-
 constexpr const char* kJoin = "select * from (select 1 as id) owners, (select 2 as id, '2020-01-31' as born) pets";
 
 TEST_F(SqlMapping, a_member_that_matches_two_columns_is_an_error) {
-  log_of(edition::kLatest, [](Database& db) -> Task<> {
+  with_notes([](Database& db) -> Task<> {
     co_await expect_refused(db.query<Animal>(kJoin), Code::kInternal, "several columns \"id\"");
     co_await expect_refused(db.one<Animal>("select 1 as ID, 2 as Id"), Code::kInternal, "several columns");
     const auto exact = co_await db.exactly_one<Animal>("select 1 as ID, 2 as id, '2020-01-31' as born, 0 as x, 0 as x");
@@ -93,24 +77,14 @@ struct Lodger {
 BOOST_DESCRIBE_STRUCT(Lodger, (), (id, room, nights, pet))
 
 TEST_F(SqlMapping, only_a_member_that_is_optional_or_defaulted_needs_no_column) {
-  log_of(edition::kLatest, [](Database& db) -> Task<> {
+  with_notes([](Database& db) -> Task<> {
     const std::vector<Lodger> rows = co_await db.query<Lodger>("select 1 as id");
     EXPECT_TRUE(rows.at(0).id == 1 && !rows[0].room && rows[0].nights == 7 && !rows[0].pet);
     co_await expect_refused(db.one<Lodger>("select 1 as room"), Code::kInternal, "no column \"id\"");
     co_await expect_refused(db.one<Lodger>("select 1 as id, 2 as pet_id"), Code::kInternal, "no column \"pet_born\"");
     co_await expect_refused(db.one<Lodger>("select 1 as id, 'x' as room"), Code::kInternal, "room");
     co_await expect_refused(db.one<Lodger>("select 1 as id, 2 as room, 3 as room"), Code::kInternal, "several columns");
-    const edition::Scoped released(edition::Edition::kNone);
-    co_await expect_refused(db.one<Lodger>("select 1 as id"), Code::kInternal, "no column \"room\"");
   });
-}
-
-TEST_F(SqlMapping, without_the_edition_the_first_column_wins_with_a_warning) {
-  const std::string log = log_of(edition::Edition::kNone, [](Database& db) -> Task<> {
-    const auto first = co_await db.exactly_one<Animal>(kJoin);
-    EXPECT_EQ(first.id, 1);
-  });
-  EXPECT_TRUE(log.contains("several columns")) << log;
 }
 
 }  // namespace skerry::sql::mapping_test

@@ -11,7 +11,6 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/encoding.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/sql/internal/reset_variable.h"
 #include "skerry/sql/migration/script.h"
 #include "skerry/sql/testing/engine_test.h"
@@ -158,23 +157,15 @@ TEST_F(MigrationSetTest, under_watch_the_newest_files_wait_for_a_statement) {
   const Defer unset([] { ::unsetenv(internal::kResetVariable); });
   // NOLINTEND(concurrency-mt-unsafe)
   Files files{kTrail, {"2_none.sql", ""}, {"3_a.sql", leave("a")}, {"4_b.sql", "-- soon\n"}, {"5_c.sql", ""}};
-  {
-    const edition::Scoped latest;
-    with_database([&files](Database& db) -> Task<> {
-      co_await migrate_files(db, files);
-      co_await expect_equal(states(db, files), "1 applied;2 applied;3 applied;");
-      files[3].content = leave("b");
-      co_await migrate_files(db, files);
-      co_await expect_equal(trail(db), "ab");
-      files[3].content = "";
-      co_await expect_error_with("add a new migration, or run `start afresh`", migrate_files(db, files));
-      files[3].content = leave("b");
-    });
-  }
-  const edition::Scoped released(edition::Edition::kNone);
   with_database([&files](Database& db) -> Task<> {
     co_await migrate_files(db, files);
-    co_await expect_equal(states(db, files), "1 applied;2 applied;3 applied;4 applied;5 applied;");
+    co_await expect_equal(states(db, files), "1 applied;2 applied;3 applied;");
+    files[3].content = leave("b");
+    co_await migrate_files(db, files);
+    co_await expect_equal(trail(db), "ab");
+    files[3].content = "";
+    co_await expect_error_with("add a new migration, or run `start afresh`", migrate_files(db, files));
+    files[3].content = leave("b");
   });
 }
 

@@ -14,9 +14,6 @@
 namespace skerry::sql {
 
 namespace internal {
-/// The defaults that depend on the edition (CHANGELOG.md).
-bool is_strict_by_default();
-std::string default_time_zone();
 std::size_t default_shared_reads();
 }  // namespace internal
 
@@ -56,12 +53,13 @@ struct PostgresOptions {
   /// assumed to unless a pooler such as PgBouncer is detected. Set it to true for a pooler in session mode.
   std::optional<bool> session_state = std::nullopt;
   /// The time zone of each new connection; if empty, the server's. Only with "UTC" do current_timestamp and now() put
-  /// the same time into a `timestamp` column as a Timestamp argument does. "UTC" in edition 2027.
-  std::string time_zone = internal::default_time_zone();
+  /// the same time into a `timestamp` column as a Timestamp argument does.
+  std::string time_zone = "UTC";
   /// Schemas that are searched after DatabaseOptions::schema, such as "public" for extensions that services share.
   std::vector<std::string> shared_schemas = {};
-  /// How many reads of different callers may travel over one connection together, which saves system calls; see
-  /// "Sharing connections" in docs/build/sql.md. 1 turns it off. It is 16 in edition 2027, except in a simulation.
+  /// How many reads of different callers may travel over one connection together, which saves system calls. Only
+  /// reads that have been quick do so, and one that holds up the others is cancelled and runs again alone. The default
+  /// is 16, except in a simulation; 1 turns it off.
   std::size_t max_shared_reads = internal::default_shared_reads();
 };
 
@@ -81,10 +79,9 @@ struct DatabaseOptions {
   /// MySQL: the database, created if it is missing. Ignored if the URL names one.
   std::string schema = {};
   PostgresOptions postgres = {};
-  /// Refuses SQL that is valid but seldom meant, instead of logging a warning; see "Hazards" in the SQL guide.
+  /// Refuses SQL that is valid but seldom meant, instead of logging a warning; see docs/reference/sql.md.
   /// On SQLite, it also gives current_timestamp the text of a Timestamp, so that the two can be compared.
-  /// On in edition 2027.
-  bool strict = internal::is_strict_by_default();
+  bool strict = true;
   /// If positive, a call that takes at least this long is logged as a warning, with its SQL but without any values.
   std::chrono::milliseconds slow_query_threshold{0};
 };

@@ -5,8 +5,6 @@
 #include <array>
 #include <span>
 
-#include "skerry/base/internal/edition.h"
-#include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
@@ -87,10 +85,7 @@ std::size_t Row::position_of(std::string_view column) const {
     const std::span<const std::string> names(columns_->data(), values_.size());
     const auto found = std::ranges::find_if(names, matches);
     if (found == names.end()) continue;
-    if (std::any_of(found + 1, names.end(), matches)) {
-      if (edition::has("mapping.ambiguous_columns")) return internal::kAmbiguousColumn;
-      skerry::internal::warn_of_mapping(internal::ambiguous_column(column));
-    }
+    if (std::any_of(found + 1, names.end(), matches)) return internal::kAmbiguousColumn;
     return static_cast<std::size_t>(found - names.begin());
   }
   // The member namespace_ also reads the column "namespace".
@@ -107,9 +102,7 @@ Error Row::not_found(std::string_view column) const {
   return Error(Code::kInternal, internal::ambiguous_column(column)).as_server_fault();
 }
 
-bool Row::is_left_out(std::string_view column) const {
-  return position_of(column) == values_.size() && edition::has("mapping.optional_columns");
-}
+bool Row::is_left_out(std::string_view column) const { return position_of(column) == values_.size(); }
 
 std::string Row::nested_prefix(const std::string& prefix, std::string_view member) {
   return fmt::format("{}{}_", prefix, skerry::internal::json_key(member));

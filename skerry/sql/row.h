@@ -143,8 +143,8 @@ class Row {
 
   /// Returns the named column as a T: an integer, bool, double, std::string, Blob, Value, a
   /// type of skerry/sql/types.h or with a Codec, or a std::optional of these for a nullable column. Case matters only
-  /// if it tells two columns apart. Errors: INTERNAL for an unknown column or a type mismatch, and in edition 2027 for
-  /// a name that several columns have.
+  /// if it tells two columns apart. Errors: INTERNAL for an unknown column or a type mismatch, and for a name that
+  /// several columns have.
   template <class T>
   Result<T> get(std::string_view column) const {
     const Value* value = find(column);
@@ -156,8 +156,8 @@ class Row {
 
   /// Converts the whole row to a described struct (fields match columns by name; extra columns are ignored), or a
   /// one-column row to a single value. A nested struct `author` reads the columns `author_id` and so on; if it is
-  /// optional, it is empty where they are all NULL. In edition 2027, a member that is optional or has the rule
-  /// defaulted() needs no column. Errors: see get().
+  /// optional, it is empty where they are all NULL. A member that is optional or has the rule defaulted()
+  /// needs no column. Errors: see get().
   template <class T>
   Result<T> as() const {
     if constexpr (std::same_as<T, Row>) {
@@ -175,11 +175,11 @@ class Row {
   template <class T>
   friend class internal::RowConverter;
 
-  /// Returns a position beyond the values if there is no such column, or in edition 2027 several.
+  /// Returns a position beyond the values if there is no such column, or several.
   std::size_t position_of(std::string_view column) const;
   const Value* find(std::string_view column) const;
   Error not_found(std::string_view column) const;
-  /// Whether the column is absent, and the edition allows that for a member that needs none.
+  /// Whether the result has no column of this name.
   bool is_left_out(std::string_view column) const;
 
   /// The start of the column names of a nested struct.

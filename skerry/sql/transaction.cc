@@ -38,9 +38,8 @@ Task<std::int64_t> refuse_each(Error error) { co_return error; }
 
 // No check is needed: the caller maps the rows before the transaction commits.
 Task<std::vector<Row>> Transaction::fetch(internal::Call call, internal::RowCheck) {
-  const bool is_mapped = call.taker != nullptr;
   internal::Answer answer = co_await write(std::move(call));
-  co_await internal::check_one_result(answer, is_mapped);
+  co_await internal::check_one_result(answer);
   co_return std::move(answer.rows);
 }
 

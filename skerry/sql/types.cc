@@ -7,7 +7,6 @@
 #include <limits>
 #include <utility>
 
-#include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/sql/backend/lists.h"
 #include "skerry/sql/backend/text_format.h"
@@ -163,9 +162,7 @@ Result<Decimal> Codec<Decimal>::decode(const Value& value) {
   internal::append_plain_text(number.text, value);
   if (skerry::internal::StandardMapping<Decimal>::unreadable(number) == nullptr) return number;
   if (auto amount = amount_of_money(number.text)) return Decimal{*std::move(amount)};
-  constexpr const char* kProblem = "a column's text is no decimal number; cast money to numeric, or read a string";
-  if (skerry::internal::refuses_unreadable(kProblem)) return fail(Error::internal("{}", kProblem));
-  return number;
+  return fail(Error::internal("a column's text is no decimal number; cast money to numeric, or read a string"));
 }
 
 // The width is fixed in the years 0 to 9999, so that SQLite sorts the text by time.

@@ -95,8 +95,6 @@ constexpr ArgumentType argument_type() {
 Value with_type(Value value, ArgumentType type);
 /// Undoes with_type(), except for lists.
 std::vector<Value> without_types(std::vector<Value> arguments);
-/// Keeps the types only in an edition where programs do not look into the result of values().
-std::vector<Value> as_public_values(std::vector<Value> arguments);
 
 template <class T>
 Value to_parameter(T&& argument);
@@ -146,11 +144,11 @@ std::vector<Value> to_parameters(Args&&... arguments) {
 }  // namespace internal
 
 /// Converts the arguments to a list of values, for calls such as Transaction::execute_each. The value of a
-/// std::vector is only for this process to pass to a statement; Codec::encode gives its portable text. From edition
-/// 2027, so is that of a bool, duration, decimal, time, date or UUID, which then keeps its type.
+/// std::vector, bool, duration, decimal, time, date or UUID keeps its type, and is only for this process to pass to a
+/// statement. Codec::encode gives its portable form.
 template <class... Args>
 std::vector<Value> values(Args&&... arguments) {
-  return internal::as_public_values(internal::to_parameters(std::forward<Args>(arguments)...));
+  return internal::to_parameters(std::forward<Args>(arguments)...);
 }
 
 }  // namespace skerry::sql

@@ -10,9 +10,7 @@
 #include <iterator>
 
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/rfc3339.h"
-#include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/utf8.h"
 #include "skerry/telemetry/internal/process_logger.h"
 #include "skerry/telemetry/telemetry.h"
@@ -98,15 +96,6 @@ std::unique_ptr<LogRecord> make_record(WallTime time, LogLevel level, std::strin
   return record;
 }
 
-// Each fault is reported only once, so it must not get lost on a thread without a log.
-void log_mapping_fault(std::string_view message, std::string_view problem) {
-  if (&current() == &Telemetry::none()) {
-    print_to(stderr, "{}: {}\n", message, problem);
-  } else {
-    log::warning(message, {{"problem", problem}});
-  }
-}
-
 }  // namespace
 
 std::string_view log_level_name(LogLevel level) { return kLevelNames[static_cast<std::size_t>(level)]; }
@@ -125,9 +114,7 @@ Logger::Logger(LogOptions options, std::string service, ExportQueue<LogRecord>& 
       sink_(options.sink != nullptr ? std::move(options.sink) : make_stream_sink(options.target)),
       records_(records),
       max_message_bytes_(options.max_message_bytes),
-      max_field_bytes_(options.max_field_bytes) {
-  skerry::internal::set_mapping_log(log_mapping_fault);
-}
+      max_field_bytes_(options.max_field_bytes) {}
 
 void Logger::write(LogLevel level, std::string_view message, std::initializer_list<Field> fields) {
   if (!enabled(level) || level == LogLevel::kOff) return;

@@ -5,5 +5,5 @@ if(NOT SKERRY_SANITIZE)
       "-I$<JOIN:$<TARGET_PROPERTY:skerry_base,INCLUDE_DIRECTORIES>,;-I>")
 endif()
 
-skerry_test(models_edition_test SRCS edition_test.cc
+skerry_test(models_modules_test SRCS modules_test.cc
   DEPS skerry::cache skerry::config skerry::events skerry::http skerry::queue skerry::saga skerry::sql)

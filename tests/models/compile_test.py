@@ -77,11 +77,11 @@ class Compile(unittest.TestCase):
         self.expect_short_error("sql/database.h", 'auto f(sql::Database& db) { return db.one<Order>(""); }',
                                 "no SQL mapping")
 
-    def test_the_edition_refuses_what_a_description_would_ignore(self) -> None:
+    def test_what_a_description_would_ignore_is_refused(self) -> None:
         headers = ["base/model.h", "sql/json.h"]
         warnings = ("-Wall", "-Wextra", "-Wno-missing-field-initializers")
-        self.assertEqual(compile_program(headers, DESCRIPTIONS, *warnings).stderr, "")
-        errors = compile_program(headers, DESCRIPTIONS, "-DSKERRY_EDITION=2027").stderr
+        errors = compile_program(headers, DESCRIPTIONS, *warnings).stderr
+        self.assertNotIn("warning:", errors)
         mistakes = set(re.findall(r"Bad\w+", DESCRIPTIONS))
         self.assertEqual(errors.count("error: static assertion failed"), len(mistakes), errors)
         for name in mistakes:
@@ -89,17 +89,15 @@ class Compile(unittest.TestCase):
 
     def test_a_dropped_error_is_a_warning(self) -> None:
         text = 'skerry::Error own(); void f() { skerry::Error::permission_denied("no"); own(); }'
-        for flags, count in (((), 1), (("-DSKERRY_EDITION=2027",), 2)):
-            self.assertEqual(compile_program(["base/error.h"], text, *flags).stderr.count("[-Wunused-result]"), count)
+        self.assertEqual(compile_program(["base/error.h"], text).stderr.count("[-Wunused-result]"), 2)
 
-    def test_the_edition_reports_a_task_that_is_stored_and_never_awaited(self) -> None:
+    def test_a_task_that_is_stored_and_never_awaited_is_a_warning(self) -> None:
         text = """skerry::Task<> save();
             skerry::Task<> f() { auto forgotten = save(); auto later = save(); co_await later; }"""
-        for flags, count in (((), 0), (("-DSKERRY_EDITION=2027",), 1)):
-            result = compile_program(["async/task.h"], text, "-Wunused-variable", *flags)
-            self.assertEqual(result.stderr.count("[-Wunused-variable]"), count, result.stderr)
+        result = compile_program(["async/task.h"], text, "-Wunused-variable")
+        self.assertEqual(result.stderr.count("[-Wunused-variable]"), 1, result.stderr)
 
-    def test_the_edition_reports_a_dropped_result(self) -> None:
+    def test_a_dropped_result_is_a_warning(self) -> None:
         text = """skerry::Result<int> user(); skerry::Result<> check();
             void f() {
               user();

@@ -144,9 +144,8 @@ void write_constraints(JsonWriter& out, const Constraints& limits, std::string_v
     write("minLength", limits.min_length);
     write("maxLength", limits.max_length);
   } else if (type == "integer" || type == "number") {
-    // Without an edition, the float 0.1 is written as 0.10000000149011612, which its schema has to allow.
-    write("minimum", limits.minimum.transform([&](long double low) { return std::min(low, as_stored(limits, low)); }));
-    write("maximum", limits.maximum.transform([&](long double top) { return std::max(top, as_stored(limits, top)); }));
+    write("minimum", limits.minimum);
+    write("maximum", limits.maximum);
     write("exclusiveMinimum", limits.exclusive_minimum);
     write("exclusiveMaximum", limits.exclusive_maximum);
   } else if (type == "array" || type == "object") {

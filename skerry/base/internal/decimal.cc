@@ -11,8 +11,6 @@
 #include <optional>
 
 #include "skerry/base/internal/decimal_text.h"
-#include "skerry/base/internal/edition.h"
-#include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/internal/value_panic.h"
@@ -148,13 +146,6 @@ std::strong_ordering Decimal::compare(const Operand& a, const Operand& b) {
 
 bool Decimal::has_same_value(std::string_view a, std::string_view b) {
   return skerry::internal::compare_decimals(a, b) == 0;
-}
-
-bool Decimal::compares_values() {
-  if (edition::has("mapping.decimal_values")) return true;
-  skerry::internal::warn_of_mapping(
-      "== found two Decimals unequal that differ only like 19.9 and 19.90; use edition 2027, or compare their text");
-  return false;
 }
 
 }  // namespace skerry::sql

@@ -74,16 +74,15 @@ struct Decimal {
   /// By value, with PostgreSQL's places for -Infinity, Infinity and NaN. Panics if an operand is unset.
   friend std::strong_ordering operator<=>(const Operand& a, const Operand& b) { return compare(a, b); }
   friend bool operator==(const Operand& a, const Operand& b) { return has_same_value(a.text(), b.text()); }
-  /// By value in edition 2027, so that 19.9 == 19.90. Without it, by text.
+  /// By value, so that 19.9 == 19.90.
   friend constexpr bool operator==(const Decimal& a, const Decimal& b) {
-    return a.text == b.text || (has_same_value(a.text, b.text) && compares_values());
+    return a.text == b.text || has_same_value(a.text, b.text);
   }
 
  private:
   static Decimal calculate(const Operand& a, char operation, const Operand& b);
   static std::strong_ordering compare(const Operand& a, const Operand& b);
   static bool has_same_value(std::string_view a, std::string_view b);
-  static bool compares_values();
 };
 
 }  // namespace skerry::sql

@@ -12,7 +12,6 @@
 #include <unordered_set>
 #include <vector>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/model.h"
 
 namespace skerry::decimal_test {
@@ -110,9 +109,8 @@ TEST(Decimal, is_ordered_by_value) {
   EXPECT_TRUE(Decimal{"5.00"} == 5 && 4 < Decimal{"4.01"});
 }
 
-TEST(Decimal, equals_another_spelling_only_in_the_edition) {
-  EXPECT_FALSE(Decimal{"19.9"} == Decimal{"19.90"});
-  const edition::Scoped edition;
+TEST(Decimal, equals_another_spelling) {
+  EXPECT_TRUE(Decimal{"19.9"} == Decimal{"19.90"});
   EXPECT_EQ((std::unordered_set<Decimal>{{"19.9"}, {"19.90"}, {"1.99e1"}, {"199"}, {"0"}, {"-0.0"}}).size(), 3U);
 }
 
@@ -125,8 +123,6 @@ TEST(Decimal, an_operator_of_the_program_wins) { EXPECT_EQ(Decimal{"1"} * 2, "ow
 
 TEST(Decimal, reads_json_numbers_as_they_were_written) {
   using Prices = std::vector<Decimal>;
-  EXPECT_EQ(again<Prices>("[5]"), "[0]: expected a string, got 5");
-  const edition::Scoped edition;
   EXPECT_EQ(again<Prices>("[19.90, 5, -0.0, 1.50e1, 25E-3, 1e2, 0.1000000000000000000001, \"7.0\"]"),
             R"(["19.90","5","0.0","15.0","0.025","100","0.1000000000000000000001","7.0"])");
   EXPECT_EQ(again<Prices>("\xEF\xBB\xBF[123456789012345678901234567890,1.10]"),
@@ -139,7 +135,6 @@ TEST(Decimal, reads_json_numbers_as_they_were_written) {
 }
 
 TEST(Decimal, refuses_a_number_of_a_parsed_document_that_may_have_lost_digits) {
-  const edition::Scoped edition;
   EXPECT_EQ(from_json<Decimal>(boost::json::value(19.9))->text, "19.9");
   EXPECT_TRUE(from_json<Decimal>(boost::json::value(0.1 + 0.2)).error().message().contains("write it as a string"));
 }
@@ -158,13 +153,11 @@ TEST(Decimal, rules_limit_its_range_and_digits) {
   EXPECT_EQ(again<Offer>(R"({"price":"10000"})"), "price: expected at most 4 digits before the point");
   EXPECT_EQ(to_json(Offer{{"1"}, Decimal{"+.5e-1"}}), R"({"price":"1","rate":0.05})");
   EXPECT_TRUE(parse_json<Offer>(R"({"price":"1","rate":2.50})", {.check_rules = false}));
-  const edition::Scoped edition;
   EXPECT_EQ(again<Offer>(R"({"price":-3.5})"), "price: expected at least 0.01");
   EXPECT_TRUE(panic_of([] { return to_json(Offer{{"1"}, Decimal{"NaN"}}); }).contains("no finite number"));
 }
 
 TEST(Decimal, a_number_does_not_slip_past_the_rules_for_text) {
-  const edition::Scoped edition;
   using Tips = Keyed<"v", std::vector<Decimal>, [](auto tips) { return tips.each().pattern("[0-9.]+"); }>;
   EXPECT_EQ(again<Tips>(R"({"v":[1.5,-1.5]})"), "v[1]: expected a match of [0-9.]+");
 }

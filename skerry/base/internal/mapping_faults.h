@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What mapping refuses in edition 2027, and warns of outside it. Only a program's own types are held to these rules:
-// Skerry's structs have to read old files and other products' answers in every edition.
+// What mapping needs to refuse a missing member or an unreadable value. Only a program's own types are held to these
+// rules, because Skerry's structs have to read old files and other products' answers.
 #pragma once
 
-#include <atomic>
 #include <cstddef>
 #include <memory>
-#include <string>
 #include <string_view>
 
 namespace skerry::internal {
@@ -34,19 +32,7 @@ inline constexpr bool kIsSkerrys = kNameOfType<T>.starts_with("skerry::");
 template <class M, class T>
 inline constexpr bool kIsSkerrys<M T::* const> = kIsSkerrys<T>;
 
-/// Logs the problem, unless the process has logged it or too many others. Thread-safe.
-void warn_of_mapping(std::string problem);
-/// Connects warn_of_mapping to the log, which lies above this module. Until then, it prints to standard error.
-void set_mapping_log(void (*write)(std::string_view message, std::string_view problem));
-
-/// Whether a member without a default is required.
-bool requires_members();
-/// Like requires_members(), for one that is missing. Warns if it is not required.
-bool refuses_missing_member(std::string_view type, std::string_view key, std::atomic<bool>& has_warned);
-
 inline constexpr const char* kUndescribedEnumerator = "an enumerator that BOOST_DESCRIBE_ENUM does not list; add it";
-/// Whether writing a value that could not be read back fails. Warns of the problem if it does not.
-bool refuses_unreadable(const std::string& problem);
 
 struct MemberProbe {
   std::size_t size;

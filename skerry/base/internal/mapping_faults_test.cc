@@ -3,7 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/model.h"
 
 namespace skerry::mapping_faults_test {
@@ -58,15 +57,6 @@ BOOST_DESCRIBE_STRUCT(Defaults, (mapping_faults_test::OwnRecord),
 
 class MappingFaults : public ::testing::Test {
  protected:
-  MappingFaults() {
-    warnings().clear();
-    internal::set_mapping_log([](std::string_view, std::string_view problem) { warnings().emplace_back(problem); });
-  }
-  static std::vector<std::string>& warnings() {
-    static std::vector<std::string> all;
-    return all;
-  }
-
   template <class T>
   static void expect_member(bool is_required) {
     SCOPED_TRACE(internal::kNameOfType<T>);
@@ -79,8 +69,6 @@ class MappingFaults : public ::testing::Test {
   static void expect_required(bool is_required) {
     (expect_member<T>(is_required), ...);
   }
-
-  const edition::Scoped edition_;
 };
 
 TEST_F(MappingFaults, a_member_without_a_default_is_required) {
@@ -101,14 +89,6 @@ TEST_F(MappingFaults, stored_data_and_skerrys_own_structs_may_lack_members) {
   EXPECT_TRUE(parse_json<Bare<Uuid>>("{}", {.require_members = false}));
   EXPECT_TRUE(parse_json<Bare<Card>>("{}", {.check_rules = false}));
   EXPECT_TRUE(parse_json<mapping_faults_test::OwnRecord>("{}"));
-  EXPECT_TRUE(warnings().empty());
-}
-
-TEST_F(MappingFaults, without_the_edition_a_missing_member_is_logged_once) {
-  const edition::Scoped released(edition::Edition::kNone);
-  expect_required<int, int>(false);
-  ASSERT_EQ(warnings().size(), 1U);
-  EXPECT_TRUE(warnings()[0].starts_with("the field \"v\" of travel::Bare<int> is missing")) << warnings()[0];
 }
 
 TEST_F(MappingFaults, what_could_not_be_read_back_is_not_written) {
@@ -130,26 +110,10 @@ TEST_F(MappingFaults, infinity_is_not_stored_as_null) {
   EXPECT_THROW(to_json(kInfinity), std::logic_error);
 }
 
-TEST_F(MappingFaults, without_the_edition_unreadable_json_is_logged_once) {
-  const edition::Scoped released(edition::Edition::kNone);
-  for (int i = 0; i < 2; ++i) {
-    EXPECT_EQ(to_json(Seat::kUndescribed), "2");
-    EXPECT_FALSE(is_utf8(to_json(Card{.holder = "\xE9"})));
-  }
-  ASSERT_EQ(warnings().size(), 2U);
-  EXPECT_TRUE(warnings()[0].contains("BOOST_DESCRIBE_ENUM"));
-  EXPECT_TRUE(warnings()[1].contains("travel::Card has invalid UTF-8"));
-}
-
 TEST_F(MappingFaults, invalid_utf8_is_replaced_unless_it_is_to_be_stored) {
   const std::string cut = "caf\xC3";
   EXPECT_EQ(to_json(cut), "\"caf\uFFFD\"");
   const internal::JsonPurpose storage(internal::JsonPurpose::kStorage);
-  {
-    const edition::Scoped released(edition::Edition::kNone);
-    const internal::JsonPurpose response(internal::JsonPurpose::kResponse);
-    EXPECT_EQ(to_json(cut), "\"caf\uFFFD\"");
-  }
   EXPECT_EQ(to_json(cut), "\"caf\xC3\"");
 }
 

@@ -14,8 +14,7 @@ struct Answer : StatementResult {
   std::uint64_t generated_key = 0;
 };
 
-/// For a call that returns one list of rows: refuses the results of a procedure that would be joined in it. `is_mapped`
-/// says that the caller cannot tell their rows apart.
-Result<> check_one_result(const Answer& answer, bool is_mapped);
+/// For a call that returns one list of rows: refuses the results of a procedure that would be joined in it.
+Result<> check_one_result(const Answer& answer);
 
 }  // namespace skerry::sql::internal

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/backend/hazard.h"
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {
@@ -11,11 +10,8 @@ Error hazard_error(std::string problem) {
 }
 
 void log_hazard(const std::string& problem) {
-  log::warning("this SQL may not do what was meant; edition 2027 refuses it, by DatabaseOptions::strict",
-               {{"problem", problem}});
+  log::warning("this SQL may not do what was meant; DatabaseOptions::strict would refuse it", {{"problem", problem}});
 }
-
-bool refuses_newer_hazards(bool strict) { return strict && edition::has("sql.strict"); }
 
 Result<> report_hazard(bool strict, std::string problem) {
   if (strict) return fail(hazard_error(std::move(problem)));

@@ -13,8 +13,6 @@ namespace skerry::sql::internal {
 Error hazard_error(std::string problem);
 /// Call it from a task, which has a logger.
 void log_hazard(const std::string& problem);
-/// Whether to refuse a hazard that release 0.2 did not know. Its strict programs may have them, and work.
-bool refuses_newer_hazards(bool strict);
 /// Fails if `strict`, and otherwise logs.
 Result<> report_hazard(bool strict, std::string problem);
 

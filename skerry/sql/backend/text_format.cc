@@ -113,7 +113,7 @@ std::string_view surprising_conversion(unsigned oid, const Value& value) {
     return cuts_time ? "a date drops the time of day, also in a comparison; pass a std::chrono::sys_days" : "";
   }
   if (type == TypeOid::kInterval && std::holds_alternative<std::int64_t>(value))
-    return "an interval takes a number for seconds; pass a duration, which in sql::values() needs edition 2027";
+    return "an interval takes a number for seconds; pass a duration";
   constexpr std::array kNumbersAndTimes{TypeOid::kBool,      TypeOid::kInt2,       TypeOid::kInt4,    TypeOid::kInt8,
                                         TypeOid::kFloat4,    TypeOid::kFloat8,     TypeOid::kNumeric, TypeOid::kDate,
                                         TypeOid::kTimestamp, TypeOid::kTimestampTz};

@@ -4,12 +4,9 @@
 #include <sys/random.h>
 
 #include <algorithm>
-#include <array>
-#include <atomic>
 #include <cmath>
 #include <cstring>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/lists.h"
@@ -26,15 +23,6 @@ bool counts_months(ArgumentType type) { return type.denominator == 1 && type.num
 const std::string& type_mark() {
   static const std::string kMark = random_mark();
   return kMark;
-}
-
-struct DroppedUnit {
-  std::atomic<std::int64_t> count, microseconds;
-};
-
-DroppedUnit& dropped_unit_of(std::int64_t count) {
-  static std::array<DroppedUnit, 61> recent;
-  return recent.at(static_cast<std::uint64_t>(count) % recent.size());
 }
 
 // Reads "[N day[s]][ ][[+-]H:MM:SS[.ffffff]]". Months have no fixed length, so only a count of months takes them.
@@ -105,27 +93,6 @@ std::vector<Value> without_types(std::vector<Value> arguments) {
     if (type_of(argument).kind != Kind::kPlain && !is_list(argument)) argument = plain_value(argument);
   }
   return arguments;
-}
-
-std::vector<Value> as_public_values(std::vector<Value> arguments) {
-  if (edition::has("sql.typed_values")) return arguments;
-  for (const Value& argument : arguments) {
-    if (type_of(argument).kind != Kind::kDuration || is_list(argument)) continue;
-    const std::int64_t count = std::get<std::int64_t>(plain_value(argument));
-    dropped_unit_of(count).microseconds = microseconds_of(1, type_of(argument));
-    dropped_unit_of(count).count = count;
-  }
-  return without_types(std::move(arguments));
-}
-
-bool may_be_duration(const Value& argument) {
-  const auto* count = std::get_if<std::int64_t>(&argument);
-  return count != nullptr && *count != 0 && dropped_unit_of(*count).count == *count;
-}
-
-bool has_lost_unit(const Value& argument, std::int64_t unit, bool meets_time) {
-  if (!may_be_duration(argument)) return false;
-  return unit == 0 ? meets_time : unit != dropped_unit_of(std::get<std::int64_t>(argument)).microseconds;
 }
 
 std::string argument_problem(std::size_t index, std::string_view problem, std::string_view statement) {

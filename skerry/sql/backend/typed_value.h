@@ -27,15 +27,8 @@ std::string duration_text(std::int64_t count, ArgumentType type);
 /// The duration as the text of a number of units, each of so many microseconds.
 std::string count_in_unit(const Value& duration, std::int64_t unit);
 
-/// Without an edition, values() must return the plain count of a duration. It remembers some recent ones, so that an
-/// equal integer can cause a warning where a time or another unit is expected. Thread-safe.
-bool may_be_duration(const Value& argument);
-bool has_lost_unit(const Value& argument, std::int64_t unit, bool meets_time);
-
 inline constexpr std::string_view kUnknownUnit =
     "is a duration, but the statement does not show which unit it needs; convert it to that unit and pass `.count()`";
-inline constexpr std::string_view kLostUnit =
-    "may be a duration whose unit sql::values() has dropped; pass it directly, or use edition 2027";
 std::string argument_problem(std::size_t index, std::string_view problem, std::string_view statement);
 
 }  // namespace skerry::sql::internal

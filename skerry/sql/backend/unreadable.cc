@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/backend/unreadable.h"
 
-#include "skerry/base/internal/edition.h"
-#include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::sql::internal {
@@ -14,8 +12,7 @@ constexpr std::string_view kUnreadableMark = "\xFFskerry:unreadable\xFF";
 }  // namespace
 
 Value unless_unreadable(const char* problem, Value value) {
-  if (problem == nullptr || !skerry::internal::refuses_unreadable(fmt::format("an SQL argument has {}", problem)))
-    return value;
+  if (problem == nullptr) return value;
   return fmt::format("{0}{1}{0}", kUnreadableMark, problem);
 }
 
@@ -31,14 +28,11 @@ Result<> check_readable(std::span<const Value> arguments) {
   return {};
 }
 
-Result<> check_utf8(std::span<const Value> arguments, bool strict) {
+Result<> check_utf8(std::span<const Value> arguments) {
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const auto* text = std::get_if<std::string>(&arguments[i]);
     if (text == nullptr || is_utf8(*text)) continue;
-    constexpr std::string_view kProblem = "is not valid UTF-8; convert the text, or use sql::Blob";
-    if (strict && edition::has("mapping.invalid_utf8"))
-      return fail(Error::invalid_argument("argument {} {}", i + 1, kProblem));
-    skerry::internal::warn_of_mapping(fmt::format("an SQL argument {}", kProblem));
+    return fail(Error::invalid_argument("argument {} is not valid UTF-8; convert the text, or use sql::Blob", i + 1));
   }
   return {};
 }

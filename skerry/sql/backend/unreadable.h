@@ -11,11 +11,11 @@
 
 namespace skerry::sql::internal {
 
-/// Returns `value` if `problem` is null, and also, with a warning, outside edition 2027.
+/// Returns `value` if `problem` is null.
 Value unless_unreadable(const char* problem, Value value);
 /// Fails if an argument, or an element of one, is what unless_unreadable() put in the place of a value.
 Result<> check_readable(std::span<const Value> arguments);
 /// For the arguments of a write on SQLite, which stores any bytes as text.
-Result<> check_utf8(std::span<const Value> arguments, bool strict);
+Result<> check_utf8(std::span<const Value> arguments);
 
 }  // namespace skerry::sql::internal

@@ -11,7 +11,6 @@
 #include <utility>
 #include <variant>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/parameter_uses.h"
@@ -131,8 +130,7 @@ void check_columns(const std::vector<ReadColumn>& wanted, const StatementShape& 
     const Result<std::int64_t> position = read.name.empty() ? row.as<std::int64_t>() : row.get<std::int64_t>(read.name);
     if (!position) {
       const bool is_absent = position.error().message() == no_column(read.name).message();
-      if (!is_absent || !read.may_be_absent || !edition::has("mapping.optional_columns"))
-        mistakes.push_back(position.error().message());
+      if (!is_absent || !read.may_be_absent) mistakes.push_back(position.error().message());
     } else if (const auto problem = misfit(read.sample, shape[static_cast<std::size_t>(*position)])) {
       mistakes.push_back(
           fmt::format("{} is {}", read.name.empty() ? "the result" : "the member " + read.name, *problem));

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "skerry/async/blocking.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/linked_mysql.h"
 #include "skerry/sql/backend/tokens.h"
@@ -92,7 +91,7 @@ Task<> run_file_statements(Transaction& tx, std::span<const ScriptStatement> sta
 Task<> Migrator::load() {
   if (set_.folder_) set_.files_ = co_await blocking([this] { return read_migration_folder(*set_.folder_); });
   steps_ = co_await migration_steps(database_.engine(), set_.listed_, set_.files_);
-  if (reset_advice().empty() || !edition::has("sql.unwritten_migrations")) co_return;
+  if (reset_advice().empty()) co_return;
   // Once a new file is recorded, its SQL could no longer be written.
   while (!steps_.empty() && is_unwritten(steps_.back(), database_.engine())) {
     const Ledger ledger = co_await read_ledger(database_);

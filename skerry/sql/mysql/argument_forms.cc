@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/mysql/argument_forms.h"
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/sql/backend/typed_value.h"
 
 namespace skerry::sql::internal::mysql {
@@ -80,26 +79,18 @@ bool fits_target(const Value& argument, const ParameterUse& target) {
 
 bool depends_on_target(const Value& argument) {
   const auto* text = std::get_if<std::string>(&argument);
-  if (text == nullptr) return may_be_duration(argument);
+  if (text == nullptr) return false;
   const Kind kind = type_of(argument).kind;
   if (kind == Kind::kPlain) return has_timestamp_form(*text) || uuid_in(*text);
   return kind == Kind::kDuration || kind == Kind::kDecimal || kind == Kind::kUuid;
 }
 
-Result<Value> form_for(const Value& argument, const ParameterUse& target, std::string_view& warning) {
+Result<Value> form_for(const Value& argument, const ParameterUse& target) {
   const ArgumentType type = type_of(argument);
   Value plain = plain_value(argument);
   if (type.kind == Kind::kDuration) return duration_form(std::get<std::int64_t>(plain), type, target);
   auto* text = std::get_if<std::string>(&plain);
-  if (has_lost_unit(argument, target.unit, target.type == Operand::kTime || target.type == Operand::kDate))
-    warning = kLostUnit;
   if (text == nullptr) return plain;
-  if (type.kind == Kind::kDecimal && !target.is_ranked && !target.is_cast &&
-      (target.is_in_division || (target.is_in_json && !target.is_arithmetic)) && !edition::has("sql.typed_values")) {
-    warning =
-        "a Decimal is a string in JSON and may be a double in a division, but a decimal from edition 2027; add a cast";
-    return plain;
-  }
   // A text column keeps the digits as they are written, and finds them so.
   if (type.kind == Kind::kDecimal && is_plain_decimal(*text) &&
       (target.type != Operand::kText || !target.has_column() || target.is_arithmetic || target.is_ordered))
@@ -109,11 +100,8 @@ Result<Value> form_for(const Value& argument, const ParameterUse& target, std::s
   // As Django stores it.
   if (type.kind == Kind::kUuid && target.meets_32_characters) std::erase(*text, '-');
   if (!has_timestamp_form(*text)) return plain;
-  // The servers refuse the Z in a time. Outside the edition, plain text may be a Timestamp that came through values().
-  if (type.kind == Kind::kPlain && target.type != Operand::kDate && target.type != Operand::kTime) {
-    if (edition::has("sql.typed_values")) return plain;
-    warning = "text in the form of a Timestamp loses its Z; edition 2027 keeps it";
-  }
+  if (type.kind == Kind::kPlain && target.type != Operand::kDate && target.type != Operand::kTime) return plain;
+  // The servers refuse the Z in a time.
   text->pop_back();
   return plain;
 }

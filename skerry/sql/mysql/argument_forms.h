@@ -16,7 +16,7 @@ bool fits_target(const Value& argument, const ParameterUse& target);
 bool depends_on_target(const Value& argument);
 /// Says why no form of the argument is known to be right, or is empty.
 std::string_view hazard_of(const Value& argument, const ParameterUse& target);
-/// The result is plain, except for a decimal or a time. Sets `warning` if the argument may not arrive as it was meant.
-Result<Value> form_for(const Value& argument, const ParameterUse& target, std::string_view& warning);
+/// The result is plain, except for a decimal or a time.
+Result<Value> form_for(const Value& argument, const ParameterUse& target);
 
 }  // namespace skerry::sql::internal::mysql

@@ -159,7 +159,7 @@ Task<Answer> MysqlTurn::watch_program(Task<Answer> work) {
   may_have_committed_ = had_committed || has_committed;
   if (std::exchange(has_written_, true) && has_committed) {
     const Result<> allowed = report_hazard(
-        refuses_newer_hazards(database_.strict),
+        database_.strict,
         "a procedure has ended the transaction that called it, so the earlier writes are not atomic with the later "
         "ones; call it on its own, or remove its transaction statements");
     if (!allowed && answer) co_return partly_committed(allowed.error());
@@ -227,7 +227,7 @@ Task<> MysqlTurn::run_single(const Call* call, RowCheck check, Answer* result) {
     co_return co_await run_body([&](Transaction&) -> Task<> {
       Answer answer = co_await run(call->sql, call->arguments, call->timeout);
       if (check != nullptr) {
-        co_await check_one_result(answer, call->taker != nullptr);
+        co_await check_one_result(answer);
         co_await check(answer.rows);
       }
       *result = {{std::move(answer.rows), answer.changes}, false, answer.generated_key};

@@ -442,17 +442,17 @@ Result<> Session::add_execution(const StatementPtr& statement, std::span<const V
     std::string_view warning;
     static const ParameterUse kNoTarget;
     const ParameterUse& target = at < statement->targets.size() ? statement->targets[at] : kNoTarget;
-    Result<Value> form = form_for(arguments[index], target, warning);
+    Result<Value> form = form_for(arguments[index], target);
     if (form) form = stored_times_.convert_argument(arguments[index], *std::move(form), target, warning);
     if (!form) return fail(std::move(form));
     const std::string_view hazard = hazard_of(arguments[index], target);
-    const bool is_refused = !hazard.empty() && refuses_newer_hazards(options_.strict);
+    const bool is_refused = !hazard.empty() && options_.strict;
     if (!hazard.empty() && (is_refused || !std::exchange(statement->has_warned, true))) {
       Result<> allowed = report_hazard(is_refused, argument_problem(index, hazard, statement->text.sql));
       if (!allowed) return allowed;
     }
     if (statement->parameters[at].type == FieldType::kTime && std::holds_alternative<std::int64_t>(*form))
-      warning = "a time takes a number for its digits; pass a duration, which in sql::values() needs edition 2027";
+      warning = "a time takes a number for its digits; pass a duration";
     if (!warning.empty() && !std::exchange(statement->has_warned, true)) {
       log::warning("an argument changes on its way to MySQL",
                    {{"statement", statement->text.summary}, {"argument", index + 1}, {"problem", warning}});

@@ -9,7 +9,6 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -38,9 +37,7 @@ SessionPool::Lease::~Lease() {
 
 SessionPool::SessionPool(std::shared_ptr<Connector> connector)
     : connector_(std::move(connector)),
-      stays_small_(edition::has("sql.small_pools")),
-      withheld_permits_(stays_small_ ? options().max_connections - std::min(options().max_connections, kSmallPoolSize)
-                                     : 0),
+      withheld_permits_(options().max_connections - std::min(options().max_connections, kSmallPoolSize)),
       permits_(options().max_connections - withheld_permits_),
       waiting_(telemetry::current().metrics().gauge("skerry_sql_waiting_calls",
                                                     "Calls that wait for a database connection",
@@ -168,7 +165,7 @@ void SessionPool::set_connector(std::shared_ptr<Connector> connector, bool repla
     connector_ = std::move(connector);
     const std::size_t limit = options().max_connections;
     added = limit - std::min(limit, permits);
-    if (stays_small_ && permits >= kSmallPoolSize) withheld_permits_ = std::exchange(added, 0);
+    if (permits >= kSmallPoolSize) withheld_permits_ = std::exchange(added, 0);
     excess_permits_ = permits - std::min(limit, permits);
     while (excess_permits_ > 0 && permits_.try_acquire()) --excess_permits_;
     if (replaces_sessions) close_opened_before_ = std::max(close_opened_before_, steady_now());
@@ -259,8 +256,7 @@ void SessionPool::close_expired() {
     return expired(session, now) || now - idle.since >= options().idle_timeout ||
            (session.watch().worker() == Worker::current() && !session.attach());
   });
-  for (; stays_small_ && size_ > kSmallPoolSize && !idle_.empty() && now - idle_.front().since >= kSurplusIdleTimeout;
-       --size_)
+  for (; size_ > kSmallPoolSize && !idle_.empty() && now - idle_.front().since >= kSurplusIdleTimeout; --size_)
     idle_.erase(idle_.begin());
   update_metrics();
 }

@@ -86,7 +86,6 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
   static Task<> sweep(std::shared_ptr<SessionPool> pool);
 
   std::shared_ptr<Connector> connector_;  // guarded by mutex_
-  const bool stays_small_;
   // The permits that come into existence only when callers keep waiting. Guarded by mutex_.
   std::size_t withheld_permits_;
   std::size_t growth_waiters_ = 0;

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
@@ -88,8 +87,8 @@ bool is_misread(const Value& argument, TypeOid inferred, ParameterPlace at) {
   const bool is_integer = is_among(inferred, {kInt2, kInt4, kInt8});
   const bool is_point = is_among(inferred, {kDate, kTimestamp, kTimestampTz});
   if (at.place == Place::kStored || own == inferred) return false;
-  if (own == kTimestampTz && inferred == kDate) return has_fraction(argument) && edition::has("sql.typed_values");
-  if (own == kInt4 && inferred == kFloat8 && at.is_in_division) return edition::has("sql.typed_values");
+  if (own == kTimestampTz && inferred == kDate) return has_fraction(argument);
+  if (own == kInt4 && inferred == kFloat8 && at.is_in_division) return true;
   if (at.place == Place::kCompared) return is_integer && is_among(own, {kFloat8, kNumeric});
   // `(? || ' seconds')::interval` needs the count of a duration, and stored keys may contain the 1 of a bool.
   const bool is_text = inferred == kText && !at.is_concatenated;
@@ -103,8 +102,7 @@ bool is_misread(const Value& argument, TypeOid inferred, ParameterPlace at) {
     case kFloat8:
       return is_text || is_integer || inferred == kFloat8;
     case kInterval:
-      return is_text || is_point || inferred == kTime ||
-             (at.unit == ParameterPlace::kUnclear && !at.is_concatenated && edition::has("sql.typed_select"));
+      return is_text || is_point || inferred == kTime || (at.unit == ParameterPlace::kUnclear && !at.is_concatenated);
     case kTimestampTz:
     case kDate:
       return is_integer || inferred == kInterval;
@@ -116,8 +114,8 @@ bool is_misread(const Value& argument, TypeOid inferred, ParameterPlace at) {
 // For a misread argument. A whole number stays an integer among integers, whose indexes serve no other type.
 TypeOid better_type(const Value& argument, TypeOid inferred, ParameterPlace at) {
   using enum TypeOid;
-  const bool stays_whole = is_among(inferred, {kInt2, kInt4, kInt8}) && whole_value(argument) && !at.is_in_division &&
-                           (at.is_compared || (!has_fraction(argument) && !edition::has("sql.typed_values")));
+  const bool stays_whole =
+      is_among(inferred, {kInt2, kInt4, kInt8}) && whole_value(argument) && !at.is_in_division && at.is_compared;
   return stays_whole ? kInt8 : open_type(argument, at);
 }
 
@@ -207,17 +205,7 @@ Task<TypePlan> plan_types(const StatementText* text, std::span<const Value> argu
       wanted[i] = std::to_underlying(TypeOid::kInt8);
     if (const TypeOid element = element_of_range(plan.actual[i]); element != TypeOid::kNone && own[i] != 0)
       wanted[i] = std::to_underlying(element);
-    if (!is_misread(arguments[i], inferred, at)) continue;
-    if (at.place == Place::kSelected && !edition::has("sql.typed_select")) {
-      log::warning("`select ?` returns its argument as text, but in its own type from edition 2027; add a cast",
-                   {{"statement", text->summary}, {"argument", i + 1}});
-    } else if (at.may_be_key && type == TypeOid::kInt4 && inferred == TypeOid::kText &&
-               !edition::has("sql.typed_values")) {
-      log::warning("an integer is a JSON key here, but an array index from edition 2027; write `?::text` or `?::int`",
-                   {{"statement", text->summary}, {"argument", i + 1}});
-    } else {
-      wanted[i] = std::to_underlying(type);
-    }
+    if (is_misread(arguments[i], inferred, at)) wanted[i] = std::to_underlying(type);
   }
   if (wanted != plan.declared) co_await try_types(&plan, wanted, &describe);
   // Parameters that meet only each other, as in the rows of VALUES, must change together.

@@ -154,11 +154,10 @@ Task<> PostgresTurn::run_single(const Call* call, RowCheck check, Answer* result
     co_await record_failure(
         Error::unavailable("the connection to PostgreSQL failed before a procedure could commit; try again"));
   const bool has_settings = !database_.schema.empty() || options_.isolation != Isolation::kReadCommitted;
-  const bool is_strict = refuses_newer_hazards(database_.strict);
   // A setting for the whole session would reach the pooler's other clients.
   if (!session_.keeps_state() && has_settings &&
-      (is_strict || !std::exchange(session_.statement(call->sql).has_warned, true))) {
-    co_await report_hazard(is_strict,
+      (database_.strict || !std::exchange(session_.statement(call->sql).has_warned, true))) {
+    co_await report_hazard(database_.strict,
                            "behind a pooler, a procedure loses the service's schema and isolation level when it "
                            "commits; remove its commit, or connect to the server directly");
   }

@@ -11,7 +11,6 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/net/internal/host_network.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/simulated_servers.h"
@@ -50,10 +49,7 @@ bool is_utc(const char* zone) {
 void warn_of_conversions(CachedStatement& cached, std::span<const Value> arguments) {
   const TypeList& types = cached.parameter_types.empty() ? cached.plan.actual : cached.parameter_types;
   for (std::size_t i = 0; !cached.has_warned && i < std::min(types.size(), arguments.size()); ++i) {
-    const std::int64_t unit = cached.text.places[i].unit.value_or(0);
-    const std::string_view problem = unit > 0 && has_lost_unit(arguments[i], unit, false)
-                                         ? kLostUnit
-                                         : surprising_conversion(types[i], arguments[i]);
+    const std::string_view problem = surprising_conversion(types[i], arguments[i]);
     if (problem.empty()) continue;
     cached.has_warned = true;
     log::warning("PostgreSQL changes an argument to fit the type of its parameter",
@@ -140,8 +136,7 @@ Task<> Session::configure(DatabaseOptions options) {
   const char* date_style = libpq().PQparameterStatus(handle_, "DateStyle");
   if (date_style == nullptr || !std::string_view(date_style).starts_with("ISO")) add("set datestyle = iso");
   const char* interval_style = libpq().PQparameterStatus(handle_, "IntervalStyle");
-  if (interval_style != nullptr && std::string_view(interval_style) != "postgres" && edition::has("sql.interval_style"))
-    add("set intervalstyle = postgres");
+  if (interval_style != nullptr && std::string_view(interval_style) != "postgres") add("set intervalstyle = postgres");
   co_await exchange(options.postgres.connect_timeout);
   has_local_zone_ = options.postgres.time_zone.empty() && !is_utc(libpq().PQparameterStatus(handle_, "TimeZone"));
   // A pooler announces a process ID of its own making.
@@ -161,7 +156,7 @@ Task<> Session::configure(DatabaseOptions options) {
   add(settings_.sql, settings_.arguments);
   // By default, the server keeps the session of a lost machine, and its locks, for over two hours. The catalog leaves
   // out what an operator has set, and what another server lacks.
-  if (direct && edition::has("sql.server_keepalives")) {
+  if (direct) {
     // The other hosts wait for those locks. No probe is sent while a reply is unacknowledged, hence the user timeout.
     const auto [idle, interval] = net::watches_other_hosts() ? std::pair(4, 2) : std::pair(15, 5);
     add(
@@ -239,7 +234,7 @@ Task<> Session::learn_types(CachedStatement* statement, std::span<const Value> a
     return describe(&statement->text, std::move(declared), timeout);
   });
   std::string hazard = find_hazard(statement->text, arguments, plan.actual);
-  if (!hazard.empty()) co_await report_hazard(refuses_newer_hazards(is_strict_), std::move(hazard));
+  if (!hazard.empty()) co_await report_hazard(is_strict_, std::move(hazard));
   variants_.push_back({.text = statement->text, .prepared_in = turn_, .plan = std::move(plan)});
   statement->variants[type_signature(statement->text, arguments)] = &variants_.back();
 }

@@ -8,7 +8,6 @@
 #include "skerry/async/race.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/sql/pool/call_span.h"
 #include "skerry/sql/postgres/error.h"
@@ -127,10 +126,7 @@ struct SharedReads::Convoy {
 };
 
 SharedReads::SharedReads(std::shared_ptr<SessionPool> pool, std::size_t max_reads)
-    : pool_(std::move(pool)),
-      max_reads_(max_reads),
-      has_guards_(edition::has("sql.shared_reads")),
-      may_cancel_(!has_guards_) {}
+    : pool_(std::move(pool)), max_reads_(max_reads) {}
 
 std::shared_ptr<SharedReads::KnownStatement> SharedReads::shareable(const Call& call) {
   if (call.timeout || is_behind_pooler_) return nullptr;
@@ -162,7 +158,7 @@ std::shared_ptr<SharedReads::Convoy> SharedReads::boarding_convoy() {
   const std::lock_guard lock(mutex_);
   std::shared_ptr<Convoy>& convoy = boarding_[Worker::current()];
   if (convoy == nullptr || convoy->reads.size() == max_reads_ || convoy->deserted.is_set() ||
-      (has_guards_ && convoy->expected_work >= kMaxConvoyWork)) {
+      convoy->expected_work >= kMaxConvoyWork) {
     convoy = start_convoy();
   }
   return convoy;
@@ -219,21 +215,21 @@ Task<> SharedReads::watch_for_trouble(Convoy* convoy) {
   std::chrono::steady_clock::time_point cancelled_at;
   bool is_in_vain = false;
   for (;;) {
-    const bool may_stall = has_guards_ && (convoy->session == nullptr || convoy->has_waiters_behind_running());
+    const bool may_stall = convoy->session == nullptr || convoy->has_waiters_behind_running();
     if (!may_stall) co_await convoy->troubled.wait();
     const Read* read = convoy->running;
     std::chrono::milliseconds patience = convoy->troubled.is_set() ? kQuickRead : kStalledRead;
     if (is_in_vain) patience = kCancelPatience;
     if (co_await with_timeout(patience, convoy->deserted.wait()).result()) co_return;
     if (read == nullptr || read != convoy->running) continue;
-    if (!read->is_abandoned && !read->is_too_large && !(has_guards_ && convoy->has_waiters_behind_running())) continue;
+    if (!read->is_abandoned && !read->is_too_large && !convoy->has_waiters_behind_running()) continue;
     convoy->troubled.set();
     read->statement->quick_runs = 0;
     convoy->has_cancelled = true;
     ++convoy->open_cancels;
     if (std::exchange(cancelled, read) != read) cancelled_at = steady_now();
     // A large result is slow to end because its rows are already on their way.
-    is_in_vain = has_guards_ && !read->is_too_large && steady_now() - cancelled_at >= kCancelPatience;
+    is_in_vain = !read->is_too_large && steady_now() - cancelled_at >= kCancelPatience;
     if (is_in_vain) pause_sharing(*convoy);
     // If that fails, statement_timeout still ends the wait.
     co_await convoy->session->cancel_statement();
@@ -310,7 +306,7 @@ Task<> SharedReads::travel(Convoy* convoy) {
   if (!session.keeps_state()) is_behind_pooler_ = true;
   if (!session.keeps_state() || (session.needs_reset() && !co_await session.reset_statements(timeout).result()))
     co_return;
-  if (has_guards_ && function_looks_.allows()) {
+  if (function_looks_.allows()) {
     co_await look_for_catching_function(&session, timeout);
     if (session.busy() || session.lost() || (!may_cancel_ && convoy->reads.size() > 1)) co_return;
   }
@@ -338,7 +334,7 @@ Task<> SharedReads::travel(Convoy* convoy) {
     if (convoy->running != nullptr) convoy->running->place.reset();
     const auto now = steady_now();
     read.statement->note_duration(now - std::exchange(last_answer, now), &read == sent.front());
-    if (!failure && has_guards_ && convoy->open_cancels > 0) return convoy->doubtful.push_back(&read);
+    if (!failure && convoy->open_cancels > 0) return convoy->doubtful.push_back(&read);
     if (failure && is_cancelled(*failure) && convoy->open_cancels > 0) --convoy->open_cancels;
     // The server has rolled such a read back, so it may run again.
     read.must_go_alone = failure && (is_conflict(*failure) || failure->detail("sqlstate") == "25006" ||

@@ -23,7 +23,7 @@ namespace skerry::sql::internal::postgres {
 /// A statement has a convoy to itself until it has been this quick so many times in a row.
 inline constexpr std::chrono::milliseconds kQuickRead{20};
 inline constexpr int kQuickReadsToShare = 10;
-/// With the edition's guards, a convoy is full once its reads are expected to take this long together.
+/// A convoy is full once its reads are expected to take this long together.
 inline constexpr std::chrono::milliseconds kMaxConvoyWork{5};
 /// They also take a read out of its convoy if it has held up others for this long.
 inline constexpr std::chrono::milliseconds kStalledRead{100};
@@ -67,8 +67,7 @@ class SharedReads : public std::enable_shared_from_this<SharedReads> {
 
   const std::shared_ptr<SessionPool> pool_;
   const std::size_t max_reads_;
-  const bool has_guards_;
-  std::atomic<bool> may_cancel_;
+  std::atomic<bool> may_cancel_{false};
   std::atomic<bool> has_said_why_{false};
   skerry::internal::Throttle function_looks_{kFunctionLookInterval};
   std::atomic<bool> is_behind_pooler_{false};

@@ -90,7 +90,6 @@ void find_places(std::span<const Token> tokens, StatementText& out) {
     known.is_arithmetic |= use.is_arithmetic;
     known.is_in_division |= use.is_in_division;
     known.is_compared |= use.is_compared;
-    known.may_be_key |= use.may_be_key;
     known.is_ordered |= use.is_ordered;
     known.meets_difference |= use.meets_difference && !use.is_cast;
     known.is_constrained |= use.has_column() || use.meets_unknown;

@@ -29,7 +29,6 @@ struct ParameterPlace {
   bool is_arithmetic = false;
   bool is_in_division = false;
   bool is_compared = false;
-  bool may_be_key = false;
   bool is_ordered = false;
   bool meets_difference = false;
   /// Whether something other than a parameter may decide its type.

@@ -84,9 +84,9 @@ std::optional<Value> sqlite_form(const Value& argument, const ParameterUse& use)
 
 }  // namespace
 
-std::vector<Value> ArgumentForms::choose(sqlite3_stmt* statement, std::span<const Value> arguments, std::string& hazard,
-                                         std::string& doubt) {
-  const auto is_open = [](const Value& value) { return type_of(value).kind != Kind::kPlain || may_be_duration(value); };
+std::vector<Value> ArgumentForms::choose(sqlite3_stmt* statement, std::span<const Value> arguments,
+                                         std::string& hazard) {
+  const auto is_open = [](const Value& value) { return type_of(value).kind != Kind::kPlain; };
   if (std::ranges::none_of(arguments, is_open)) return {};
   const std::string_view sql = sqlite3_sql(statement);
   if (const int now = sqlite3_stmt_status(statement, SQLITE_STMTSTATUS_REPREPARE, 0);
@@ -102,7 +102,6 @@ std::vector<Value> ArgumentForms::choose(sqlite3_stmt* statement, std::span<cons
   for (const ParameterUse& use : uses_) {
     const std::size_t i = use.argument;
     if (i >= forms.size() || use.is_indifferent()) continue;
-    if (has_lost_unit(arguments[i], use.unit, use.type == Operand::kDate)) doubt = argument_problem(i, kLostUnit, sql);
     const Kind kind = type_of(arguments[i]).kind;
     // A numeric column and arithmetic convert the text of a decimal themselves.
     const bool takes_both = use.is_compared ? use.place == ParameterUse::Place::kCompared && !use.is_arithmetic &&

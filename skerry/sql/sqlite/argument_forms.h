@@ -14,10 +14,8 @@ namespace skerry::sql::internal {
 /// Belongs to one prepared statement.
 class ArgumentForms {
  public:
-  /// Returns the values to bind, or none if those are the arguments. Sets `hazard` if one may lose its meaning, and
-  /// `doubt` if one may have lost it in values().
-  std::vector<Value> choose(sqlite3_stmt* statement, std::span<const Value> arguments, std::string& hazard,
-                            std::string& doubt);
+  /// Returns the values to bind, or none if those are the arguments. Sets `hazard` if one may lose its meaning.
+  std::vector<Value> choose(sqlite3_stmt* statement, std::span<const Value> arguments, std::string& hazard);
   /// After a refusal: SQLite notices a change of the schema only when the statement runs.
   void forget_columns() { version_ = -1; }
 

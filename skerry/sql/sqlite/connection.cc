@@ -450,12 +450,11 @@ Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parame
     return fail(Error::internal("got {} arguments for {} SQL parameters: {}", parameters.size(), expected,
                                 sqlite3_sql(statement)));
   }
-  std::string hazard, doubt;
-  converted = forms.choose(statement, parameters, hazard, doubt);
+  std::string hazard;
+  converted = forms.choose(statement, parameters, hazard);
   if (!converted.empty()) parameters = converted;
-  if (!doubt.empty()) keep_for_log(std::move(doubt));
   if (!hazard.empty()) {
-    if (refuses_newer_hazards(options_.strict)) {
+    if (options_.strict) {
       forms.forget_columns();
       return fail(hazard_error(std::move(hazard)));
     }
@@ -469,7 +468,10 @@ Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parame
       return fail(last_error("bind"));
     }
   }
-  return sqlite3_stmt_readonly(statement) != 0 ? Result<>() : check_utf8(parameters, options_.strict);
+  Result<> is_text = sqlite3_stmt_readonly(statement) != 0 ? Result<>() : check_utf8(parameters);
+  if (is_text || options_.strict) return is_text;
+  keep_for_log(is_text.error().message());
+  return {};
 }
 
 Row Connection::read_row(sqlite3_stmt* statement, const Columns& columns) const {

@@ -10,7 +10,6 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/sql/backend/wait_span.h"
 #include "skerry/sql/sqlite/error.h"
@@ -232,7 +231,7 @@ Task<> Writer::Turn::finish(bool succeeded) {
   writer_.connection_->log_hazards();
   writer_.connection_->log_wal_growth();
   const bool alone = kind_ != TransactionKind::kShared || writer_.queued_.load(std::memory_order_relaxed) == 0;
-  const bool is_old = steady_now() - group_->opened >= kMaxGroupAge && edition::has("sql.short_groups");
+  const bool is_old = steady_now() - group_->opened >= kMaxGroupAge;
   const bool commit_now =
       alone || is_old || group_->succeeded + 1 >= kMaxGroup || (succeeded && !writer_.may_keep_group_open());
   if (succeeded && !commit_now) {

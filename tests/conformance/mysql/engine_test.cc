@@ -3,7 +3,6 @@
 
 #include "tests/conformance/mysql/fixture.h"
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
 #include "skerry/base/time_types.h"
 #include "skerry/sql/internal/statement_check.h"
@@ -144,7 +143,6 @@ TEST_F(Mysql, a_failed_statement_fails_its_transaction_unless_it_is_in_a_savepoi
 }
 
 TEST_F(Mysql, a_strict_database_refuses_ddl_that_would_commit_earlier_writes) {
-  options_.strict = true;
   with_counter([](Database& db) -> Task<> {
     co_await expect_error_with("commits the earlier writes", db.transaction([](Transaction& tx) {
       return tx.script("create table a (n int); update t set v = 1; drop table a");
@@ -371,7 +369,6 @@ TEST_F(Mysql, a_connection_gives_up_its_statements_when_the_server_has_too_many)
 
 TEST_F(Mysql, a_time_zone_that_would_shift_timestamps_is_a_hazard) {
   with_database([this](Database&) -> Task<> {
-    options_.strict = true;
     options_.postgres.time_zone = "+08:00";
     co_await expect_error_with("shifts each Timestamp", open(url_));
   });
@@ -413,16 +410,14 @@ TEST_F(Mysql, a_cut_value_also_fails_a_statement_without_arguments) {
 }
 
 TEST_F(Mysql, the_results_of_a_procedure_stay_apart) {
-  with_database([this](Database& db) -> Task<> {
+  with_database([](Database& db) -> Task<> {
     co_await db.execute("create procedure ids(out total int) begin select 1 union select 2; set total = 77; end");
     const Statement call{"call ids(?)", values(0)};
     auto results = co_await db.batch({call});
     EXPECT_EQ(rows_as<int>(std::move(results[0].result_sets.at(0))).value(), (std::vector{1, 2}));
     EXPECT_EQ(rows_as<int>(std::move(results[0].result_sets.at(1))).value(), std::vector{77});
     co_await expect_error_with("2 results", db.query<int>(call.sql, 0));
-    co_await db.query(call.sql, 0);
-    EXPECT_TRUE(log_.take().contains("results are joined"));
-    const edition::Scoped edition;
+    co_await expect_error_with("2 results", db.query(call.sql, 0));
     co_await expect_error_with("2 results", db.transaction([&](Transaction& tx) { return tx.query(call.sql, 0); }));
     co_await db.execute(call.sql, 0);
   });
@@ -464,7 +459,6 @@ TEST_F(Mysql, an_argument_takes_the_form_of_its_column) {
 }
 
 TEST_F(Mysql, an_argument_finds_its_column_in_every_kind_of_write) {
-  options_.strict = true;
   with_database([this](Database& db) -> Task<> {
     co_await db.execute("create table x (id binary(16), span time, ms bigint, price text)");
     co_await db.execute("create procedure put(i binary(16), s time, m bigint, p text) insert x values (i, s, m, p)");
@@ -477,15 +471,13 @@ TEST_F(Mysql, an_argument_finds_its_column_in_every_kind_of_write) {
       EXPECT_EQ(co_await db.execute("delete from x where id = ? and span = '02:00' and ms = 1501", id), 1) << sql;
     }
     co_await db.execute("insert x (ms) values (?)", values(37h));
-    EXPECT_EQ(log_.take(), "");
     co_await db.execute("insert x (span) values (?)", values(37h));
-    EXPECT_TRUE(log_.take().contains("sql::values()"));
+    co_await expect_equal(db.exactly_one<std::chrono::hours>("select max(span) from x"), 37h);
+    EXPECT_EQ(log_.take(), "");
   });
 }
 
 TEST_F(Mysql, a_strict_transaction_fails_when_a_procedure_has_rolled_it_back) {
-  const edition::Scoped edition;
-  options_.strict = true;
   with_counter([](Database& db) -> Task<> {
     co_await db.execute("create procedure give_up() rollback");
     const Statement add{"update t set v = v + 1"};
@@ -494,20 +486,17 @@ TEST_F(Mysql, a_strict_transaction_fails_when_a_procedure_has_rolled_it_back) {
   });
 }
 
-TEST_F(Mysql, a_decimal_stays_a_string_in_json_without_an_edition) {
-  with_database([this](Database& db) -> Task<> {
-    co_await expect_equal(db.exactly_one<std::string>("select json_array(?)", Decimal{"19.90"}), R"(["19.90"])");
-    EXPECT_TRUE(log_.take().contains("string in JSON"));
+TEST_F(Mysql, a_decimal_is_a_number_in_json) {
+  with_database([](Database& db) -> Task<> {
+    co_await expect_equal(db.exactly_one<std::string>("select json_array(?)", Decimal{"19.90"}), "[19.90]");
   });
 }
 
 TEST_F(Mysql, text_in_the_form_of_a_timestamp_keeps_its_zone) {
-  with_database([this](Database& db) -> Task<> {
+  with_database([](Database& db) -> Task<> {
     co_await db.execute("create table x (note text, at datetime(6))");
     const std::string text = "2026-01-31 12:30:00.000000Z";
     co_await db.execute("insert into x values (?, ?)", text, text);
-    EXPECT_TRUE(log_.take().contains("loses its Z"));
-    const edition::Scoped edition;
     co_await expect_equal(db.execute("update x set note = ? where at = ?", text, text), 1);
     co_await expect_equal(db.exactly_one<std::string>("select note from x where at > date(?)", values(Timestamp())),
                           text);

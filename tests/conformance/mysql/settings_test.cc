@@ -6,7 +6,6 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::sql {
 namespace {
@@ -72,7 +71,6 @@ TEST_F(MysqlSettings, dates_and_text_have_no_zone) {
     co_await db.execute("call put(?)", day);
     co_await expect_equal(db.exactly_one<sys_days>("select d from x"), day);
     co_await expect_equal(db.exactly_one<Timestamp>("select note from x where note = ?", kEvening), kEvening);
-    const edition::Scoped edition;
     const std::string text = "2026-01-31 12:30:00.000000Z";
     co_await db.execute("update x set note = ?", text);
     co_await expect_equal(db.exactly_one<std::string>("select note from x"), text);

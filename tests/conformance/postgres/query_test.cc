@@ -9,7 +9,6 @@
 
 #include "skerry/async/parallel_map.h"
 #include "skerry/async/wait_group.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/time_types.h"
 #include "skerry/sql/testing/captured_log.h"
 #include "skerry/telemetry/telemetry.h"
@@ -276,7 +275,6 @@ TEST_P(CommonSql, a_procedure_is_isolated_and_repeated_only_if_it_cannot_have_co
 }
 
 TEST_P(CommonSql, a_strict_database_refuses_a_procedure_that_would_lose_its_settings) {
-  const edition::Scoped edition;
   Database& db = open(options());
   if (db.engine() != Engine::kPostgres) return;
   const auto done =
@@ -286,8 +284,6 @@ TEST_P(CommonSql, a_strict_database_refuses_a_procedure_that_would_lose_its_sett
 }
 
 TEST_P(CommonSql, an_argument_takes_the_type_of_its_column) {
-  EXPECT_TRUE(values(true, 2h, Decimal{"1.5"}) == values(1, 2, "1.5"));
-  const edition::Scoped edition;
   Database& db = open(options());
   await(db.execute("insert into t values (?, ?), (?, ?)", 7, 1500ms, true, true));
   await(db.transaction([](Transaction& tx) -> Task<> {
@@ -309,17 +305,15 @@ TEST_P(CommonSql, an_argument_keeps_its_meaning_on_postgresql) {
   };
   holds("interval '1 minute' < ? and now() - ? < now() - interval '23 hours'", 24h, 24h);
   holds("substring('abcd' from ? for ?) = 'bc' and lower('7') = ?", 2, 2, 7);
-  holds(R"('{"on":true}'::jsonb ->> 'on' = ? and '{"1":5}'::jsonb -> ? = '5')", true, 1);
+  holds(R"('{"on":true}'::jsonb ->> 'on' = ? and '{"1":5}'::jsonb -> ?::text = '5')", true, 1);
   holds("(? || ' seconds')::interval = ? * interval '1 ms' and repeat('a', ?) = 'aa'", 2s, 2000ms, std::int64_t{2});
   holds("interval '2 hours' in (?)", std::vector{1h, 2h});
   holds("(select min(x)::int = 10 from (values (greatest(?, ?)), (greatest(?, ?))) v(x)) and lower('7') = ?", 9, 10, 9,
         10, 7);
-  holds("(select d = ? from (values (date '1970-01-01')) v(d))", Timestamp(20h));
+  holds("(select d = ? from (values (date '1970-01-01')) v(d))", Timestamp());
   holds("? is null", std::optional<int>());
-  EXPECT_EQ(await(db.one<std::string>("select ?", 7)), "7");
   EXPECT_EQ(await(db.one<std::chrono::minutes>("select interval '-1 day +02:00'")), -22h);
 
-  const edition::Scoped edition;
   holds("'[4,5]'::jsonb -> ? = '5' and date '1970-01-01' < ?", 1, Timestamp(20h));
   EXPECT_EQ(await(db.one<int>("select ? as n", 7)), 7);
   EXPECT_EQ(await(db.one<std::chrono::minutes>("select ? / 2", 3h)), 90min);
@@ -363,8 +357,7 @@ TEST_F(Postgres, exchanges_typed_values_with_psql_whatever_the_server_settings) 
             R"(2024-02-29 00:00:00.001+00|2024-02-29|-infinity|{{1,2},{3,4}}|{t,f}|{"\\x005cff"}|-Infinity)");
 }
 
-TEST_F(Postgres, the_edition_reads_intervals_whatever_the_servers_style) {
-  const edition::Scoped edition;
+TEST_F(Postgres, reads_intervals_whatever_the_servers_style) {
   Database& db = open({.url = url_ + "?options=-cintervalstyle%3Dsql_standard"});
   EXPECT_TRUE(await(db.one<Interval>("select interval '14 months -3 days'")) == (Interval{14, -3, {}}));
 }
@@ -425,8 +418,6 @@ TEST_F(Postgres, reads_money_and_times_outside_the_usual_years) {
   EXPECT_EQ(await(db.exactly_one<std::chrono::sys_days>("select date 'infinity'")), std::chrono::sys_days::max());
   const Error endless = expect_error(Code::kInternal, db.query<std::chrono::year_month_day>("select date 'infinity'"));
   EXPECT_TRUE(endless.message().contains("sys_days")) << endless.message();
-  EXPECT_EQ(Codec<Decimal>::decode("1.234,50 €").value().text, "1.234,50 €");
-  const edition::Scoped edition;
   for (const char* text : {"1.234,50 €", "$1.234", "$1.234,50", "$12,34.50"})
     EXPECT_FALSE(Codec<Decimal>::decode(text)) << text;
 }
@@ -828,8 +819,7 @@ TEST_F(Postgres, idle_old_and_closed_pools_leave_no_connections_or_tasks) {
   wait_until([&] { return runtime_.live_fibers() == 1; });
 }
 
-TEST_F(Postgres, in_the_edition_a_pool_grows_for_waiting_calls_and_shrinks_afterwards) {
-  const edition::Scoped edition;
+TEST_F(Postgres, a_pool_grows_for_waiting_calls_and_shrinks_afterwards) {
   Database& db = open({.postgres = {.max_connections = 6}});
   // Each call keeps its connection until all have one.
   WaitGroup arrivals;
@@ -845,8 +835,7 @@ TEST_F(Postgres, in_the_edition_a_pool_grows_for_waiting_calls_and_shrinks_after
   wait_for_sessions(2);
 }
 
-TEST_F(Postgres, in_the_edition_a_pool_grows_for_a_lasting_queue_of_short_waits) {
-  const edition::Scoped edition;
+TEST_F(Postgres, a_pool_grows_for_a_lasting_queue_of_short_waits) {
   Database& db = open({.postgres = {.max_connections = 4}});
   // On one worker, because each further worker would open connections of its own.
   const auto run_together = [&](std::size_t count, const std::function<Task<>()>& make_task) {
@@ -865,10 +854,8 @@ TEST_F(Postgres, in_the_edition_a_pool_grows_for_a_lasting_queue_of_short_waits)
   EXPECT_EQ(db.stats().connections, 4U);
 }
 
-TEST_F(Postgres, in_the_edition_the_server_probes_its_client_unless_told_otherwise) {
+TEST_F(Postgres, the_server_probes_its_client_unless_told_otherwise) {
   const char* query = "select current_setting('tcp_keepalives_idle') || ' ' || current_setting('tcp_keepalives_count')";
-  EXPECT_NE(await(open().one<std::string>(query)), "15 3");
-  const edition::Scoped edition;
   EXPECT_EQ(await(open().one<std::string>(query)), "15 3");
   const std::string own = url_ + (url_.contains('?') ? "&" : "?") + "options=-c%20tcp_keepalives_idle%3D99";
   EXPECT_EQ(await(open({.url = own}).one<std::string>(query)), "99 3");

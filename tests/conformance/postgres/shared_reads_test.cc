@@ -13,7 +13,6 @@
 
 #include "skerry/async/race.h"
 #include "skerry/async/sync.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/sql/testing/captured_log.h"
@@ -234,8 +233,6 @@ class SharedReadsByDefault : public SharedReads {
       in_a_row = std::set(processes.begin(), processes.end()).size() == 1 ? in_a_row + 1 : 0;
     }
   }
-
-  const edition::Scoped edition_{edition::Edition::k2027};
 };
 
 TEST_F(SharedReadsByDefault, a_read_that_turns_slow_runs_again_alone_and_holds_up_nobody) {

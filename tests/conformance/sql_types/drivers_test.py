@@ -8,7 +8,6 @@ needless hazard fails too.
 
 import datetime
 import decimal
-import os
 import pathlib
 import re
 import subprocess
@@ -61,9 +60,9 @@ COMMON = {
 POSTGRES = {
     " ".join(TYPES): ("to_jsonb(:a)", "jsonb_build_object('k', :a, 'l', :b)", "format('%s', :a)",
                       "c = any(array[ :a, :b])", "(select count(*) from (values (:a), (:b)) v(k) where k = c)"),
-    "int": ("'[4,5,6]'::jsonb -> :a::int", "'[4,5,6]'::jsonb -> :a ~ 6 ~ null", ":a * :b * 2000000000 ~ 4e10",
-            "'[4,5,6]'::jsonb - :a ~ '[4, 5]' ~ '[4, 5, 6]'", "jsonb_build_object(2, 7) ->> :a ~ null ~ 7",
-            "abs(:a) / 4 ~ 0 ~ 0.5", "date '2026-01-31' + :a", "date '2026-01-31' - :a",
+    "int": ("'[4,5,6]'::jsonb -> :a::int", "'[4,5,6]'::jsonb -> :a ~ 6", ":a * :b * 2000000000 ~ 4e10",
+            "'[4,5,6]'::jsonb - :a ~ '[4, 5]'", "jsonb_build_object(2, 7) ->> :a ~ null",
+            "abs(:a) / 4 ~ 0", "date '2026-01-31' + :a", "date '2026-01-31' - :a",
             "(select sum(g) from generate_series(:a, :b) g)", "make_interval(days => :a)", ":a * interval '1 hour'",
             "(select max(k) from (values (:a), (:b)) v(k))", "substring(s, :a)", "s || :a", "n << :a",
             "int4range(1, 5) @> :a ~ true", "to_jsonb(n) ->> 0 > :b ~ hazard",
@@ -75,13 +74,13 @@ POSTGRES = {
                  "cast(:a as interval)", "at - :a * 2", ":a < :b", "at - make_interval(secs => :a) ~ at - :a",
                  "extract(epoch from c) = :a ~ true", "at - :a * interval '1 second' ~ at - :a",
                  "interval '1 minute' * :b::int ~ :b", "(:b || ' hours')::interval ~ :b", "n + :a ~ 9503",
-                 ":a / 2 ~ :a / 2 ~ 4750", "make_interval(secs => :a / 1000) ~ hazard",
+                 ":a / 2", "make_interval(secs => :a / 1000) ~ hazard",
                  "at::date - at::date > :a ~ hazard",
                  "at - :a * interval '2 seconds' ~ hazard", "repeat(s, :a) ~ hazard",
                  "n < extract(epoch from at) * 1000 - :b ~ hazard", "n + :b < extract(epoch from at) * 1000 ~ hazard",
                  "(select k from (values (:a::bigint)) v(k)) ~ 9500", "sum(n) filter (where true) < :a ~ true"),
-    "timestamp": ("at::date < :a ~ true ~ false", ":a - at::date ~ :a - at::date ~ 0",
-                  "coalesce(:a, at::date) ~ :a ~ at::date", "tstzrange(c, null) @> :b"),
+    "timestamp": ("at::date < :a ~ true", ":a - at::date",
+                  "coalesce(:a, at::date) ~ :a", "tstzrange(c, null) @> :b"),
     "whole": ("s > :a ~ hazard", "s > :b ~ hazard", "(n * :a) / 4", "n * :b"),
     "timestamp date": (":b - c", ":b - :a", "date_trunc('month', :a)", "age(:b, :a)", "to_char(:a, 'YYYY')",
                        ":a - interval '1 hour'"),
@@ -107,7 +106,7 @@ MYSQL = {
               "(select k = c from (select :a k) z) ~ hazard"),
     "timestamp date": ("datediff(:b, :a)", "timestampdiff(hour, c, :b)", "unix_timestamp(:a)", "year(:a)"),
 }
-MARIADB = {"whole": (":a / 365 ~ :a / 365 ~ 2e0 / 365",)}
+MARIADB = {"whole": (":a / 365",)}
 
 
 def setUpModule():
@@ -133,12 +132,9 @@ class Arguments(unittest.TestCase):
     maxDiff = None
 
     def compare(self, url, cursor, refusal, own):
-        """After " ~ ", an expression says what to ask the other driver, or that Skerry must report a hazard.
-
-        A third part says what to ask instead for a program without an edition.
-        """
+        """After " ~ ", an expression says what to ask the other driver, or that Skerry must report a hazard."""
         select = "select cast(({}) as " + ("text" if own is POSTGRES else "char") + ") from {{table}} x"
-        expected, without_edition = {}, {}
+        expected = {}
         refused = []
         for kind, (postgres_column, mysql_column, a, b) in TYPES.items():
             column, moment = (postgres_column, "timestamptz") if own is POSTGRES else (mysql_column, "datetime(6)")
@@ -156,24 +152,21 @@ class Arguments(unittest.TestCase):
                     expected[line] = "hazard"
                     continue
                 try:
-                    for answers, form in ((expected, forms[:2][-1]), (without_edition, forms[-1])):
-                        cursor.execute(re.sub(r":([ab])\b", r"%(\1)s", form.replace("%", "%%")), theirs)
-                        answers[line] = str(cursor.fetchone()[0])
+                    cursor.execute(re.sub(r":([ab])\b", r"%(\1)s", forms[-1].replace("%", "%%")), theirs)
+                    expected[line] = str(cursor.fetchone()[0])
                 except refusal:
                     refused.append(line)
         self.assertLess(len(refused), 6, refused)
-        self.expect_answers(url, expected, "2027")
-        self.expect_answers(url, without_edition, "none")
+        self.expect_answers(url, expected)
 
-    def expect_answers(self, url, expected, edition, ways=3):
+    def expect_answers(self, url, expected, ways=3):
         output = subprocess.check_output([running.EndToEnd.binaries / "sql_types_client"], text=True, timeout=300,
-                                         input="\n".join([url, *expected]),
-                                         env=os.environ | {"SKERRY_EDITION": edition})
+                                         input="\n".join([url, *expected]))
         wrong = [f"{line}: {found.strip()}, not {right}"
                  for (line, right), found in zip(expected.items(), output.split("\0")[:-1], strict=True)
                  if [meaning(each) for each in found.split("\t")[:ways]] != [meaning(right)] * ways]
         self.assertEqual(len(wrong), 0, "\n" + "\n".join(wrong))
-        print(f"{len(expected)} expressions agree in the edition {edition}")
+        print(f"{len(expected)} expressions agree")
 
     def compare_with_pymysql(self, kind):
         import pymysql
@@ -193,10 +186,8 @@ class Arguments(unittest.TestCase):
             lines = [f"explain (format yaml) select c from big where c {test}{field('a', value)}"
                      for test in ("= :a", "< :a", "= :a * 100", "= coalesce(:a, 0)", "< :a - 1")
                      for value in (5.0, decimal.Decimal("5"), decimal.Decimal("5.00"))]
-            for edition in ("2027", "none"):
-                self.expect_answers(server.url, dict.fromkeys(lines, "Index Cond"), edition, ways=2)  # no stream
-                self.expect_answers(server.url, {"select date '2025-02-01' + :a\ta months 1": "2025-03-01 00:00:00"},
-                                    edition)
+            self.expect_answers(server.url, dict.fromkeys(lines, "Index Cond"), ways=2)  # no stream
+            self.expect_answers(server.url, {"select date '2025-02-01' + :a\ta months 1": "2025-03-01 00:00:00"})
 
     def test_mysql(self):
         self.compare_with_pymysql("mysql")

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// One struct in edition 2027, in each module that reads or writes it.
-#include "skerry/base/internal/edition.h"
-
+// One struct in each module that reads or writes it.
 #include <gtest/gtest.h>
 
 #include "skerry/base/model.h"
@@ -32,8 +30,7 @@ struct Season {
 };
 BOOST_DESCRIBE_STRUCT(Season, (), (opens, regulars))
 
-TEST(ModelsInEdition, parameters_and_openapi_require_the_same_members) {
-  const edition::Scoped edition;
+TEST(ModelsInModules, parameters_and_openapi_require_the_same_members) {
   EXPECT_FALSE(http::internal::parse_parameters<Booking>({{"guests", "2"}}));
   EXPECT_TRUE(http::internal::parse_parameters<Booking>({{"name", ""}}));
   const auto fields = http::internal::shape_of<Booking>().fields;
@@ -41,16 +38,14 @@ TEST(ModelsInEdition, parameters_and_openapi_require_the_same_members) {
   EXPECT_TRUE(fields[1].is_required);
 }
 
-TEST(ModelsInEdition, a_configuration_and_its_schema_require_the_same_members) {
-  const edition::Scoped edition;
+TEST(ModelsInModules, a_configuration_and_its_schema_require_the_same_members) {
   config::Layers<Season> layers;
   EXPECT_TRUE(layers.apply(config::Layer::kFile, R"({"opens":"2027-05-01","regulars":[{"name":"Ada"}]})"));
   EXPECT_FALSE(layers.apply(config::Layer::kFile, R"({"opens":"2027-05-01","regulars":[{}]})"));
   EXPECT_TRUE(config::json_schema<Season>().contains(R"("required":["name"])"));
 }
 
-TEST(ModelsInEdition, what_was_stored_before_a_member_was_added_is_read) {
-  const edition::Scoped edition;
+TEST(ModelsInModules, what_was_stored_before_a_member_was_added_is_read) {
   const std::string old = R"({"guests":2})";
   ASSERT_FALSE(parse_json<Booking>(old));
   EXPECT_TRUE(queue::Queue<Booking>::decode(old));
@@ -64,10 +59,9 @@ TEST(ModelsInEdition, what_was_stored_before_a_member_was_added_is_read) {
   EXPECT_FALSE(events::internal::describe_event<Booking>("booked").fields.at(1).required);
 }
 
-TEST(ModelsInEdition, a_response_replaces_invalid_utf8_and_no_store_does) {
+TEST(ModelsInModules, a_response_replaces_invalid_utf8_and_no_store_does) {
   const Booking cut{.name = "Ren\xC3"};
   EXPECT_TRUE(http::json(cut).body.bytes().contains("Ren\uFFFD"));
-  const edition::Scoped edition;
   const auto event = events::make_event(cut, "hotel", "key");
   EXPECT_TRUE(!event && event.error().message().contains("UTF-8"));
   EXPECT_FALSE(is_utf8(cache::DefaultCodec<Booking>::encode(cut)));
