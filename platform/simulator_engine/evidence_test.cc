@@ -3,7 +3,6 @@
 // A search passes only with evidence, and says what it has not shown.
 #include "platform/simulator_engine/testing/small_system.h"
 #include "skerry/async/timeout.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/process/options.h"
 #include "skerry/saga/runner.h"
@@ -44,7 +43,6 @@ TEST(Evidence, a_rule_must_stay_true_unless_it_changes_data_itself) {
   sim::System system = system_that(add_mark);
   system.eventually("now and then", [&](World&) { EXPECT_EQ(looks++ % 2, 0); });
   EXPECT_TRUE(breaks(replay(system), "now and then", "had been true just before"));
-  const edition::Scoped edition;
   system = system_that(add_mark);
   system.eventually("one more", [](World& world) -> Task<> {
     co_await world.post("http://app/act");

@@ -5,7 +5,6 @@
 #include "skerry/async/blocking.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/queue/queue.h"
@@ -166,7 +165,6 @@ void set_up_shard(Service& app) {
 }
 
 TEST(Services, slots_leaders_pools_and_resources_survive_bad_days_and_repeat_themselves) {
-  const edition::Scoped latest;
   sim::System system({.gateway = "routes: [{path: /count, service: app}]"});
   system.service("app", set_up_shard, {.instances = 3, .environment = {{"SKERRY_SLOTS", "3"}}, .workers = 2});
   system.users(8, [](World& world, int) -> Task<> {
@@ -272,7 +270,6 @@ TEST(Services, an_instance_that_is_cut_off_leaves_the_outbox_to_the_others) {
 }
 
 TEST(Services, the_search_for_moved_keys_holds_no_event_up_for_good) {
-  const edition::Scoped edition;
   sim::System system = system_that(
       [](Service& app) {
         return app.database().transaction([&app](sql::Transaction& tx) -> Task<> {

@@ -92,7 +92,7 @@ struct SystemOptions {
   std::optional<std::chrono::system_clock::time_point> start_time = {};
   /// Whether kRepeat also picks calls that HTTP forbids a proxy to repeat: a POST or PATCH without an Idempotency-Key.
   bool repeats_any_call = false;
-  /// From edition 2027 on, and if max_faults is above 1, some runs are sweeps, which have up to this many faults, at
+  /// If max_faults is above 1, some runs are sweeps, which have up to this many faults, at
   /// many places in the code. Zero turns them off.
   int max_sweep_faults = 100;
   /// What an administrator has done on the real PostgreSQL, such as "create role reporting". It runs before the

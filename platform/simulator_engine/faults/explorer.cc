@@ -29,10 +29,6 @@ constexpr int kSweepFaultsPerInstanceKind = 2;
 
 bool has(const std::vector<std::string>& names, const std::string& name) { return std::ranges::count(names, name) > 0; }
 
-bool is_allowed(FaultKind kind, const Targets& targets, const sim::SystemOptions& options) {
-  return !options.without_faults.contains(kind) && (!traits_of(kind).is_finer || targets.has_finer_faults);
-}
-
 bool is_delay(FaultKind kind) {
   return kind == FaultKind::kHold || kind == FaultKind::kSlowCommit || kind == FaultKind::kLateEvent;
 }
@@ -47,13 +43,13 @@ std::string_view usual_verb(FaultKind kind) {
 
 }  // namespace
 
-std::vector<FaultKind> general_kinds(const Targets& targets, const sim::SystemOptions& options) {
+std::vector<FaultKind> general_kinds(const sim::SystemOptions& options) {
   std::vector<FaultKind> kinds;
   for (int index = 0; const KindTraits& traits : kind_traits()) {
     const auto kind = static_cast<FaultKind>(index++);
     const bool needs_more =
         kind == FaultKind::kInstanceSkew || kind == FaultKind::kReplicaLag || kind == FaultKind::kRebalance;
-    if (options.max_faults > 0 && is_allowed(kind, targets, options) && !needs_more && traits.verb.empty() &&
+    if (options.max_faults > 0 && !options.without_faults.contains(kind) && !needs_more && traits.verb.empty() &&
         traits.weight > 0)
       kinds.push_back(kind);
   }
@@ -66,7 +62,7 @@ Explorer::Explorer(Targets targets, sim::SystemOptions options, Experience calm)
   for (const Passage& passage : calm_.firsts) seen_.insert(key_of(passage));
   for (int index = 0; const KindTraits& traits : kind_traits()) {
     const auto kind = static_cast<FaultKind>(index++);
-    if (is_allowed(kind, targets_, options_))
+    if (!options_.without_faults.contains(kind))
       kinds_.insert(kinds_.end(), static_cast<std::size_t>(traits.weight), kind);
   }
 }
@@ -94,7 +90,7 @@ std::optional<Schedule> Explorer::plan(std::uint64_t seed) {
   }
   ++planned_;
   dice_.seed(seed);
-  const bool may_sweep = targets_.has_finer_faults && options_.max_faults > 1 && options_.max_sweep_faults > 0;
+  const bool may_sweep = options_.max_faults > 1 && options_.max_sweep_faults > 0;
   const std::string_view turns = planned_ <= kEarlyPlans ? kEarlyTurns : kLaterTurns;
   const char turn = turns[(planned_ - 1) % turns.size()];
   if (may_sweep && turn == 'K') return awaited_.emplace_back(next_kinds(seed));
@@ -359,7 +355,7 @@ Schedule Explorer::sweep(std::uint64_t seed, bool strikes_instances) {
 
 // The sweeps leave few runs to chance, which might then miss a whole kind.
 Schedule Explorer::next_kinds(std::uint64_t seed) {
-  const std::vector<FaultKind> kinds = general_kinds(targets_, options_);
+  const std::vector<FaultKind> kinds = general_kinds(options_);
   Schedule schedule{.seed = seed};
   add_releases(schedule);
   for (int count = 0; count < options_.max_faults && !kinds.empty(); ++count) {

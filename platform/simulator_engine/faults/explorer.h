@@ -50,11 +50,10 @@ struct Targets {
   std::vector<std::string> with_replica = {};
   /// The sizes of the groups of users. Empty if all must take part.
   std::vector<int> user_groups = {};
-  bool has_finer_faults = false;
 };
 
 /// The allowed faults that need no special moment, and that every system can have.
-std::vector<FaultKind> general_kinds(const Targets& targets, const sim::SystemOptions& options);
+std::vector<FaultKind> general_kinds(const sim::SystemOptions& options);
 
 class Explorer {
  public:

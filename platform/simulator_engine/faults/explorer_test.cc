@@ -15,8 +15,8 @@ Experience calm_experience() {
   return calm;
 }
 
-std::set<FaultKind> kinds_planned(bool has_finer_faults) {
-  const Targets targets{{"a"}, {"_broker"}, {"a"}, {"a"}, {"a"}, {2, 3}, has_finer_faults};
+std::set<FaultKind> kinds_planned() {
+  const Targets targets{{"a"}, {"_broker"}, {"a"}, {"a"}, {"a"}, {2, 3}};
   Explorer explorer(targets, {.without_faults = {FaultKind::kPause}, .max_sweep_faults = 6}, calm_experience());
   std::set<FaultKind> kinds;
   for (std::uint64_t seed = 0; seed < 400; ++seed) {
@@ -30,14 +30,13 @@ std::set<FaultKind> kinds_planned(bool has_finer_faults) {
 }
 
 TEST(Explorer, plans_every_allowed_fault_as_a_schedule_that_survives_its_text) {
-  const std::set<FaultKind> all = kinds_planned(true);
+  const std::set<FaultKind> all = kinds_planned();
   EXPECT_EQ(all.size(), kind_traits().size() - 1);
   EXPECT_FALSE(all.contains(FaultKind::kPause));
-  EXPECT_TRUE(std::ranges::none_of(kinds_planned(false), [](FaultKind kind) { return traits_of(kind).is_finer; }));
 }
 
 TEST(Explorer, waits_for_results_and_then_strikes_where_a_run_has_found_something_new) {
-  Explorer explorer({{"a"}, {"_broker"}}, {}, calm_experience());
+  Explorer explorer({{"a"}, {"_broker"}}, {.max_sweep_faults = 0}, calm_experience());
   std::uint64_t seed = 1;
   while (explorer.plan(seed)) ++seed;
   EXPECT_EQ(seed, 5U);
@@ -54,7 +53,7 @@ TEST(Explorer, sweeps_try_each_small_fault_at_each_of_many_moments_soon) {
   Experience calm{.busy_ms = 500};
   for (int table = 0; table < 25; ++table) calm.moments["a"][moment_name("committing", std::to_string(table))] = 4;
   const auto unknown_commits = [&](const sim::SystemOptions& options) {
-    Explorer explorer({.services = {"a"}, .servers = {"_broker"}, .has_finer_faults = true}, options, calm);
+    Explorer explorer({.services = {"a"}, .servers = {"_broker"}}, options, calm);
     std::set<std::string> moments;
     for (std::uint64_t seed = 0; seed < 10; ++seed) {
       const Schedule schedule = explorer.plan(seed).value();
@@ -75,7 +74,7 @@ TEST(Explorer, sweeps_kill_and_freeze_each_service_right_after_its_actions) {
   Experience calm{.busy_ms = 500};
   for (const char* service : {"a", "b", "c"})
     calm.moments[service] = {{"commit/x", 4}, {"commit/y", 4}, {"called/z", 4}, {"answered/w", 4}};
-  Explorer explorer({.services = {"a", "b", "c"}, .servers = {"_broker"}, .has_finer_faults = true}, {}, calm);
+  Explorer explorer({.services = {"a", "b", "c"}, .servers = {"_broker"}}, {}, calm);
   std::set<std::string> struck;
   for (std::uint64_t seed = 0; seed < 6; ++seed) {
     const Schedule schedule = explorer.plan(seed).value();
@@ -90,7 +89,7 @@ TEST(Explorer, sweeps_kill_and_freeze_each_service_right_after_its_actions) {
 }
 
 TEST(Explorer, the_first_runs_have_each_general_kind_of_fault_twice) {
-  const Targets targets{.services = {"a"}, .servers = {"_broker"}, .has_finer_faults = true};
+  const Targets targets{.services = {"a"}, .servers = {"_broker"}};
   Explorer explorer(targets, {}, calm_experience());
   std::multiset<FaultKind> kinds;
   for (std::uint64_t seed = 0; seed < 24; ++seed) {

@@ -34,8 +34,6 @@ struct KindTraits {
   std::string_view name;
   /// Its share of the random faults.
   int weight;
-  /// Without the edition, only a written schedule has it.
-  bool is_finer = false;
   /// The only moments at which it can strike. Empty: any.
   std::string_view verb = {};
   /// It is over at once, whatever its `ms`.

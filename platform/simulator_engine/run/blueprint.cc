@@ -9,7 +9,6 @@
 #include "platform/simulator_engine/run/identity_provider.h"
 #include "platform/simulator_engine/servers/databases.h"
 #include "platform/simulator_engine/servers/redis_relay.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::simulator {
@@ -60,16 +59,10 @@ Result<> replace_servers(Blueprint& system, std::map<std::string, std::string>& 
   if (engine != sql::Engine::kSqlite) {
     const char* url = engine == sql::Engine::kMysql ? "mysql://database" : "postgres://database";
     variables.emplace("SKERRY_DATABASE", url);
-    system.has_postgres |= gets_real_postgres(url);
+    system.has_postgres |= engine == sql::Engine::kPostgres;
   }
   if (!take("SKERRY_AMQP").empty()) system.remarks.emplace_back("The model of Kafka stood in for RabbitMQ.");
   if (take("SKERRY_REDIS").empty()) return {};
-  if (!edition::has("simulation.real_servers")) {
-    system.lacks_redis = true;
-    system.remarks.emplace_back(
-        "Caches were in memory, and each rule was checked only once. Edition 2027 runs a real Redis.");
-    return {};
-  }
   if (find_redis_server().empty()) {
     return fail(Error::failed_precondition(
         "the system uses Redis, so the simulation needs redis-server or valkey-server in PATH; "

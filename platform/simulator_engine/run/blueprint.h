@@ -20,8 +20,6 @@ struct Blueprint : sim::SystemParts {
   bool has_redis = false;
   /// It has a service on a real PostgreSQL.
   bool has_postgres = false;
-  /// A cache that Redis keeps coherent in production is in each instance's memory here.
-  bool lacks_redis = false;
   /// For the report.
   std::vector<std::string> remarks = {};
 };

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "platform/simulator_engine/watch/sql_watch.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::simulator {
 
@@ -39,11 +38,10 @@ bool RuleLooks::has_met_all(const std::string& rule, Cluster& cluster) const {
          });
 }
 
-// A GET may be repeated, whatever it writes. A POST may change what is only in memory.
+// A GET may be repeated, whatever it writes.
 std::string RuleLooks::acting_rule() const {
   for (const auto& [rule, looks] : looks_) {
     if (looks.has_committed && (looks.has_posted || !looks.has_got)) return rule;
-    if (looks.has_posted && !edition::has("simulation.finer_faults")) return rule;
   }
   return {};
 }

@@ -11,7 +11,6 @@
 #include "skerry/async/recover.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/sim/internal/controls.h"
 
 namespace skerry::platform::simulator {
@@ -86,9 +85,7 @@ void RunningSystem::add_service(const sim::SystemParts::Program& service, bool i
 }
 
 Targets RunningSystem::targets() {
-  Targets targets{.servers = {kRegistry, kBroker},
-                  .user_groups = blueprint_.user_groups,
-                  .has_finer_faults = edition::has("simulation.finer_faults")};
+  Targets targets{.servers = {kRegistry, kBroker}, .user_groups = blueprint_.user_groups};
   if (!blueprint_.gateway.is_null()) targets.servers.emplace_back(kGateway);
   if (databases_.is_used()) targets.servers.emplace_back(kDatabase);
   if (redis_) targets.servers.emplace_back(kRedis);
@@ -197,13 +194,11 @@ void RunningSystem::check_dialect(Outcome& outcome) {
        outcome.details.contains("unrecognized token") || outcome.details.contains("unknown table option"));
   for (const auto& service : blueprint_.services) {
     Machine& machine = *stage_.machine(service.name);
-    const std::string_view product = databases_.replaced_product(machine);
-    if (product.empty()) continue;
-    const std::string advice =
-        fmt::format("{} deploys on {}, for which SQLite stands in, so its SQL must also be valid on SQLite. {}",
-                    service.name, product,
-                    product == "MySQL" ? "Write that, or choose by Database::engine()."
-                                       : "In edition 2027, it runs a real PostgreSQL.");
+    if (machine.store != Store::kStandIn) continue;
+    const std::string advice = fmt::format(
+        "{} deploys on MySQL, for which SQLite stands in, so its SQL must also be valid on SQLite. "
+        "Write that, or choose by Database::engine().",
+        service.name);
     if (is_refused && outcome.details.starts_with(service.name)) {
       outcome.broken = kValidTest;
       outcome.details += "\n" + advice;
@@ -350,7 +345,7 @@ std::optional<OpenWork> RunningSystem::find_broken_rule(bool only_unsure) {
 std::optional<OpenWork> RunningSystem::find_unsteady_rule() {
   looks_.start_over();
   std::optional<OpenWork> open = find_broken_rule();
-  if (open || blueprint_.eventually.empty() || blueprint_.lacks_redis) return open;
+  if (open || blueprint_.eventually.empty()) return open;
   if (const std::string acting = looks_.acting_rule(); !acting.empty()) {
     stage_.remark(fmt::format("The rule \"{}\" may change data, so nothing shows that the rules stay true.", acting));
     return std::nullopt;

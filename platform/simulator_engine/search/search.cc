@@ -317,7 +317,7 @@ Result<sim::Report> Search::conclude() {
                    "\n";
   }
   std::string untried;
-  for (const FaultKind kind : general_kinds(system_.targets(), system_.stage().options())) {
+  for (const FaultKind kind : general_kinds(system_.stage().options())) {
     if (!report_.reached.contains(fmt::format("{}{}", kFaultState, name_of(kind))))
       untried += fmt::format("{}{}", untried.empty() ? "" : ", ", name_of(kind));
   }

@@ -9,7 +9,6 @@
 #include "platform/simulator_engine/stage/sqlite_disk.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/sql/backend/simulated_servers.h"
 #include "skerry/sql/pool/host.h"
 #include "skerry/sql/postgres/libpq.h"
@@ -24,10 +23,6 @@ constexpr Millis kConnectRetryDelay{50};
 constinit thread_local sql::internal::SimulatedServers* these_servers = nullptr;
 
 }  // namespace
-
-bool gets_real_postgres(std::string_view url) {
-  return sql::engine_of(url) == sql::Engine::kPostgres && edition::has("simulation.real_servers");
-}
 
 Result<> prepare_postgres() {
   if (Result<std::filesystem::path> made = empty_postgres_files(); !made) return fail(std::move(made));
@@ -44,14 +39,11 @@ class Databases::Servers final : public sql::internal::SimulatedServers {
     const Stage::Acting simulator(nullptr);
     is_used_ = true;
     service.has_replica |= !options.postgres.replica_url.empty();
-    if (gets_real_postgres(options.url)) return redirect_to_postgres(service, options);
+    if (sql::engine_of(options.url) == sql::Engine::kPostgres) return redirect_to_postgres(service, options);
     if (options.url == sql::internal::kStandInUrl) return;
-    const bool is_mysql = sql::engine_of(options.url) == sql::Engine::kMysql;
-    products_[service.name] = is_mysql ? "MySQL" : "PostgreSQL";
     stage_.remark(
-        fmt::format("SQLite stood in for {}, with a server's faults, but with SQLite's dialect and one writer at a "
-                    "time. Code for the real engine alone did not run.{}",
-                    products_[service.name], is_mysql ? "" : " Edition 2027 runs a real one."));
+        "SQLite stood in for MySQL, with a server's faults, but with SQLite's dialect and one writer at a time. Code "
+        "for the real engine alone did not run.");
     service.store = Store::kStandIn;
     options.url = service.database = sql::internal::kStandInUrl;
   }
@@ -106,8 +98,7 @@ class Databases::Servers final : public sql::internal::SimulatedServers {
   const SqlListeners& listeners_;
   bool is_used_ = false;
   std::unique_ptr<PostgresRelay> relay_;
-  /// By service: what SQLite stands in for, and the file of a replica that lags.
-  std::map<std::string, std::string_view> products_;
+  /// By service: the file of a replica that lags.
   std::map<std::string, std::string> copies_;
   int copy_count_ = 0;
 };
@@ -120,10 +111,6 @@ Databases::Databases(Stage& stage, Node& node, const SqlListeners& listeners)
 Databases::~Databases() = default;
 
 bool Databases::is_used() const { return servers_->is_used_; }
-
-std::string_view Databases::replaced_product(const Machine& service) const {
-  return service.store == Store::kStandIn ? servers_->products_.at(service.name) : "";
-}
 
 PostgresRelay* Databases::postgres() const { return servers_->relay_.get(); }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Databases takes the place of every database server that a service names: with a real PostgreSQL in the edition, and
-// otherwise with SQLite. Both are on the node `_database`.
+// Databases takes the place of every database server that a service names: with a real PostgreSQL, or with SQLite
+// instead of MySQL. Both are on the node `_database`.
 #pragma once
 
 #include <map>
@@ -11,8 +11,6 @@
 
 namespace skerry::platform::simulator {
 
-/// Whether a service with this URL gets a real PostgreSQL.
-bool gets_real_postgres(std::string_view url);
 /// Call it before the test forks, so that all its searches share the work. It is done later otherwise.
 Result<> prepare_postgres();
 
@@ -23,8 +21,6 @@ class Databases {
 
   /// Whether any service has named a server. Its node has to run from then on.
   bool is_used() const;
-  /// Such as "MySQL" if SQLite stands in for the service's server, or else empty.
-  std::string_view replaced_product(const Machine& service) const;
   /// Null unless a service uses it.
   PostgresRelay* postgres() const;
   /// Until end_lag(), the service's replica shows only what has been committed by now.

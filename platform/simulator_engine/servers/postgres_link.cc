@@ -10,7 +10,7 @@
 namespace skerry::platform::simulator {
 namespace {
 
-// That of the edition "sql.server_keepalives".
+// How long the keepalives that a session sets take to find that its client is gone.
 constexpr Millis kKeepaliveTime{30'000};
 constexpr Millis kRetransmitDelay{100};
 

@@ -5,7 +5,6 @@
 #include "platform/simulator_engine/request.h"
 #include "platform/simulator_engine/testing/small_system.h"
 #include "skerry/async/timeout.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/redis/client.h"
 
 namespace skerry::platform::simulator {
@@ -39,8 +38,6 @@ class PostgresHabits : public ::testing::Test {
     made.always("even", [](World& world) { EXPECT_EQ(world.number("app", "select mark % 2 from marks"), 0); });
     return made;
   }
-
-  const edition::Scoped edition_;
 };
 
 TEST_F(PostgresHabits, a_write_in_a_function_is_a_commit) {
@@ -164,7 +161,6 @@ sim::System system_with_redis(const std::function<Task<>(redis::Client)>& act) {
 }
 
 TEST(RedisHabits, a_command_times_out_behind_another_of_its_pipeline) {
-  const edition::Scoped edition;
   const sim::System system = system_with_redis([](redis::Client client) -> Task<> {
     std::vector commands{redis::Command("SET", "a", 1), redis::Command("BLPOP", "nothing", 1)};
     co_await client.pipeline(std::move(commands));
@@ -176,7 +172,6 @@ TEST(RedisHabits, a_command_times_out_behind_another_of_its_pipeline) {
 }
 
 TEST(RedisHabits, an_expiry_is_announced_in_simulated_time) {
-  const edition::Scoped edition;
   const sim::System system = system_with_redis([](redis::Client client) -> Task<> {
     redis::SubscribeOptions options{.channels = {"__keyevent@0__:expired"}};
     redis::Subscription expiries = co_await client.subscribe(std::move(options));

@@ -4,7 +4,6 @@
 #include "platform/simulator_engine/testing/small_system.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/cache/cache.h"
 #include "skerry/redis/client.h"
 #include "skerry/schedule/job.h"
@@ -31,8 +30,6 @@ class OnServer : public ::testing::TestWithParam<const char*> {
     });
     return made;
   }
-
-  const edition::Scoped edition_;
 };
 
 Task<> add_mark_in_transaction(Service& app) {
@@ -142,8 +139,6 @@ class RealPostgres : public ::testing::Test {
                             int instances = 1) {
     return system_that(act, more, {}, deployed_on(kProduction, instances));
   }
-
-  const edition::Scoped edition_;
 };
 
 Task<> lock_both(sql::Database* db, int first, int second) {
@@ -316,14 +311,7 @@ TEST_F(RealPostgres, says_how_to_get_the_programs) {
   EXPECT_TRUE(breaks(report, "the test is valid", "apt-get install postgresql"));
 }
 
-TEST(RealRedis, is_not_started_without_the_edition) {
-  const sim::System system = system_that(add_mark, nullptr, {}, {.environment = {{"SKERRY_REDIS", "redis://cache"}}});
-  EXPECT_TRUE(breaks(replay(system), "", "Edition 2027 runs a real Redis"));
-  EXPECT_TRUE(breaks(replay(system, "1,crash:_redis:time:1:1"), "the test is valid", "no crash of _redis"));
-}
-
 TEST(RealRedis, keeps_the_caches_of_two_instances_coherent_and_expires_in_simulated_time) {
-  const edition::Scoped edition;
   sim::System system;
   const sim::SetUp set_up = [](Service& app) {
     sql::Database& db = app.database({kMarks});

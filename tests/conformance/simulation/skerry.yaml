@@ -1,5 +1,4 @@
 # Only the simulation reads this file. Neither the programs nor the server exist.
-edition: 2027
 
 platform: {database: postgres://db.example/name}
 
