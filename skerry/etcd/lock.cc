@@ -2,8 +2,6 @@
 #include "skerry/etcd/lock.h"
 
 #include "skerry/async/sleep.h"
-#include "skerry/async/sync.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/etcd/client/failover.h"
 #include "skerry/etcd/errors.h"
 
@@ -67,8 +65,6 @@ Task<LockHeld> acquire_lock(std::shared_ptr<Client> client, LockOptions options,
 }
 
 Task<> watch_lock(std::shared_ptr<Client> client, LockHeld held) {
-  skerry::Event never;
-  if (!edition::has("etcd.deleted_locks")) co_await never.wait();
   // Whether an outage costs the lock is for the lease to say.
   for (Revision seen = held.token;;) {
     const Result<> watched = co_await wait_for_deletion(client, held.key, seen).result();

@@ -47,7 +47,7 @@ Task<> watch_lock(std::shared_ptr<Client> client, LockHeld held);
 
 /// Acquires the lock, runs body(held), and releases the lock on every exit path. Returns the body's value or error. If
 /// the lease is lost while waiting for or holding the lock, cancels the body and fails with an is_lease_lost() error.
-/// In edition 2027, it does so too if the holder's key is deleted.
+/// It does so too if the holder's key is deleted.
 template <class F>
 auto with_lock(std::shared_ptr<Client> client, LockOptions options, F body) ->
     typename std::invoke_result_t<F&, LockHeld> {

@@ -35,7 +35,7 @@ Result<> add_active_sections(const boost::json::array& sections, const Reader& r
 }
 
 Result<std::string> merge_active(const std::vector<ActiveLayer>& active, const boost::json::value& schema,
-                                 const Reader& reader, std::vector<std::string>& warnings) {
+                                 const Reader& reader) {
   Placeholders placeholders(reader);
   for (const ActiveLayer& layer : active) {
     const Result<boost::json::object> flat = flatten(layer.fields);
@@ -57,11 +57,6 @@ Result<std::string> merge_active(const std::vector<ActiveLayer>& active, const b
     bound.push_back(*fields);
     merge_json(*fields, stronger);
     stronger = *std::move(fields);
-  }
-  for (const std::string& variable : placeholders.unlisted_variables()) {
-    warnings.push_back(fmt::format(
-        "a document reads the environment variable {}, and could read any other; list those that it may read in {}",
-        variable, kPlaceholderVariables));
   }
   // Once more from below, so that a null between two objects hides the lower one.
   boost::json::value merged = boost::json::object();
@@ -91,7 +86,7 @@ Result<Composed> compose(const std::vector<std::string>& layers, const boost::js
       active.clear();
     }
   }
-  Result<std::string> merged = merge_active(active, schema, reader, composed.warnings);
+  Result<std::string> merged = merge_active(active, schema, reader);
   if (!merged) return fail(merged.error());
   composed.document = *std::move(merged);
   return composed;

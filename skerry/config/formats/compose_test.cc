@@ -5,7 +5,6 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/config/internal/document_checks.h"
 
 namespace skerry::config::internal {
@@ -110,15 +109,10 @@ TEST(Compose, reads_only_the_environment_variables_that_the_service_offers) {
   const auto read = [&](const std::string& text) {
     return composed({served_yaml("name: " + text)}, layer_schema(), reader);
   };
-  const edition::Scoped released(edition::Edition::kNone);
-  EXPECT_EQ(compose({served_yaml("name: ${db.password}")}, layer_schema(), reader).value().warnings.size(), 1U);
-  {
-    const edition::Scoped latest;
-    for (const char* text : {"${db.password}", "${DB_PASSWORD:x}", "${${DB_PASSWORD}}"}) {
-      EXPECT_TRUE(read(text).contains("may not read the environment variable DB_PASSWORD")) << text;
-    }
-    EXPECT_EQ(read("${UNSET:x}"), R"({"name":"x"})");
+  for (const char* text : {"${db.password}", "${DB_PASSWORD:x}", "${${DB_PASSWORD}}"}) {
+    EXPECT_TRUE(read(text).contains("may not read the environment variable DB_PASSWORD")) << text;
   }
+  EXPECT_EQ(read("${UNSET:x}"), R"({"name":"x"})");
   variables["SKERRY_PLACEHOLDER_VARIABLES"] = "DB, SHOP_*";
   EXPECT_EQ(read("${shop.name}"), R"({"name":"corner"})");
   EXPECT_TRUE(read("${DB_PASSWORD}").contains("may not read"));

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/formats/spring_name.h"
@@ -66,20 +65,15 @@ std::optional<Placeholders::Value> Placeholders::find(const std::string& name) c
   return found == values.end() ? std::nullopt : std::optional(found->second);
 }
 
-Result<> Placeholders::check_variable(const std::string& variable) {
+Result<> Placeholders::check_variable(const std::string& variable) const {
   if (variable.empty()) return {};
   const std::string list = reader_.environment(kPlaceholderVariables).value_or("");
   for (std::string_view rest = list; !rest.empty();) {
     const std::string_view entry = trim(take_until(rest, ','));
     if (entry.ends_with('*') ? variable.starts_with(entry.substr(0, entry.size() - 1)) : variable == entry) return {};
   }
-  if (!list.empty() || edition::has("config.placeholder_variables")) {
-    return fail(
-        Error::invalid_argument("documents may not read the environment variable {}; add it to the service's {}",
-                                variable, kPlaceholderVariables));
-  }
-  unlisted_variables_.insert(variable);
-  return {};
+  return fail(Error::invalid_argument("documents may not read the environment variable {}; add it to the service's {}",
+                                      variable, kPlaceholderVariables));
 }
 
 Result<std::string> Placeholders::replace(std::string_view placeholder, int depth) {

@@ -7,7 +7,6 @@
 
 #include <cstddef>
 #include <map>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -31,8 +30,6 @@ class Placeholders {
   void add(const boost::json::object& section, bool is_literal);
   /// Fails for a name without a value, for a cycle, and for a secret that the config server has not decrypted.
   Result<std::string> resolve(std::string_view text, int depth = 0);
-  /// The variables that were read although the service does not offer them to documents.
-  const std::set<std::string>& unlisted_variables() const { return unlisted_variables_; }
 
  private:
   struct Value {
@@ -43,12 +40,11 @@ class Placeholders {
   };
   Result<std::string> replace(std::string_view placeholder, int depth);
   std::optional<Value> find(const std::string& name) const;
-  Result<> check_variable(const std::string& variable);
+  Result<> check_variable(const std::string& variable) const;
 
   const Reader& reader_;
   std::map<std::string, Value> by_name_;
   std::map<std::string, Value> by_uniform_name_;
-  std::set<std::string> unlisted_variables_;
   std::size_t bytes_read_ = 0;
 };
 

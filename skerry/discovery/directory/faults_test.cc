@@ -64,7 +64,7 @@ class DirectoryFaults : public ::testing::Test {
     directory_->addresses("order");
     const Result<> ended = simulation_.run([&]() -> Task<> {
       http::Server server([this](http::Request request) -> Task<http::Response> {
-        if (nameless_status_ != 0) co_return http::Response(nameless_status_, nameless_body_);
+        if (nameless_status_ != 0) co_return http::Response(nameless_status_, "ok");
         http::Response response = http::text("");
         co_await response.headers.set(kServiceHeader, owner_.empty() ? request.authority : owner_);
         co_return std::move(response);
@@ -92,7 +92,6 @@ class DirectoryFaults : public ::testing::Test {
   std::string owner_;
   /// If not zero, the server answers with this status and no name.
   int nameless_status_ = 0;
-  std::string nameless_body_ = R"({"status":"ok"})";
 };
 
 TEST_F(DirectoryFaults, a_lost_instance_gets_no_calls_once_a_program_without_health_answers) {
@@ -107,14 +106,12 @@ TEST_F(DirectoryFaults, a_lost_instance_gets_no_calls_once_a_program_without_hea
   });
 }
 
-TEST_F(DirectoryFaults, a_release_that_says_no_name_is_told_from_a_program_that_answers_every_path) {
+TEST_F(DirectoryFaults, a_lost_instance_gets_no_calls_once_a_program_that_says_no_name_answers) {
   add("order");
   nameless_status_ = 200;
   run([&]() -> Task<> {
     EXPECT_TRUE(co_await has_address_later("order"));
     registry_->entries.clear();
-    EXPECT_TRUE(co_await has_address_later("order"));
-    nameless_body_ = "<html>";
     EXPECT_FALSE(co_await has_address_later("order"));
   });
 }

@@ -92,12 +92,7 @@ Task<ServiceAnswer> probe_service(http::Client& client, std::string expected, ne
   ServiceAnswer answer{.name = http::percent_decode(head.headers.get(kServiceHeader).value_or("")).value_or("")};
   if (!answer.name.empty()) co_return answer;
   // Other statuses may come from a limit, a guard or a port with TLS.
-  answer.is_other_program = head.status == 404;
-  if (head.status / 100 == 2) {
-    http::Body body = std::move(exchange).into_body();
-    const Result<std::string> text = co_await body.read_all(kMaxProbeResponseBytes).result();
-    answer.is_other_program = text ? *text != R"({"status":"ok"})" : text.error().code() == Code::kResourceExhausted;
-  }
+  answer.is_other_program = head.status == 404 || head.status / 100 == 2;
   co_return answer;
 }
 

@@ -45,7 +45,7 @@ Task<> probe_tcp(net::HostPort address);
 struct ServiceAnswer {
   /// Empty if it does not say.
   std::string name;
-  /// It has no /health, or one unlike that of a Service of 0.1.0, which says no name.
+  /// It has no /health, or one that says no name.
   bool is_other_program = false;
 };
 

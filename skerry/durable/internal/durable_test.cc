@@ -5,7 +5,6 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/durable/internal/alarm.h"
 #include "skerry/durable/internal/housekeeping.h"
@@ -34,7 +33,6 @@ class Durable : public ::testing::Test {
   static sql::Statement add(int id) { return {"insert into chores values (?, '', ?)", sql::values(id, id)}; }
   static Task<std::vector<int>> ids(sql::Database& db) { return db.query<int>("select id from chores order by id"); }
 
-  const edition::Scoped edition_{};
   sql::TestDatabases databases_;
 };
 

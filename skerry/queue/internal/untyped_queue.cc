@@ -5,13 +5,11 @@
 #include <cctype>
 
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
 #include "skerry/base/utf8.h"
 #include "skerry/queue/outbox/task_relay.h"
 #include "skerry/queue/worker/queue_worker.h"
 #include "skerry/queue/worker/span.h"
-#include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::queue::internal {
@@ -31,18 +29,10 @@ std::optional<std::string_view> owner_of_lane(std::string_view name) {
   return name.substr(0, dot);
 }
 
-// Such a queue works as long as the other one does not exist, which only the operator can know.
-void warn_of_shared_lane(const std::string& name) {
-  const std::optional<std::string_view> other = owner_of_lane(name);
-  if (!other) return;
-  log::warning("this queue's name is that of a part of another queue, which would share its tasks; rename it",
-               {{"queue", name}, {"other_queue", *other}});
-}
-
 // Not for the calls on dead tasks, with which an operator empties such a queue.
 Result<> refuse_shared_lane(const std::string& name) {
   const std::optional<std::string_view> other = owner_of_lane(name);
-  if (!other || !edition::has("queue.reserved_names")) return {};
+  if (!other) return {};
   return fail(Error::invalid_argument("the queue name {} belongs to a part of the queue {}, which would share its "
                                       "tasks; rename it, for example to {}-{}",
                                       name, *other, *other, name.substr(other->size() + 1))
@@ -72,7 +62,6 @@ UntypedQueue::UntypedQueue(std::shared_ptr<Broker> broker, std::string name, Que
     usable_ = fail(
         Error::invalid_argument("queue {}: max_task_bytes must be at most {}", name_, kMaxJsonBytes).as_server_fault());
   } else {
-    warn_of_shared_lane(name_);
     storage_ = broker_->storage(name_, options);
     if (options.database != nullptr) outbox_ = std::make_unique<TaskOutbox>(name_, options);
   }

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/kafka/internal/topic_changes.h"
 
@@ -58,14 +57,10 @@ Task<std::int64_t> end_of_tasks(kafka::Admin& admin, kafka::TopicPartition parti
 
 bool is_event(const kafka::Record& record) { return record.header("ce_specversion") != nullptr; }
 
-bool KafkaLanes::keeps_tasks() { return edition::has("queue.keep_tasks"); }
-
 Result<kafka::TopicSpec> KafkaLanes::topic_spec(Lane lane, const kafka::Properties& properties) const {
   kafka::TopicSpec spec{.name = queue_ + std::string(lane.suffix)};
   if (lane == kNormalLane || lane == kHighLane) spec.partitions = partitions_;
-  if (lane == kDeadLane || keeps_tasks()) {
-    spec.config = {{"retention.ms", replacement_for(kNewTopicRetention, spec.name)}, {"retention.bytes", "-1"}};
-  }
+  spec.config = {{"retention.ms", replacement_for(kNewTopicRetention, spec.name)}, {"retention.bytes", "-1"}};
   return kafka::configure_topic(std::move(spec), properties,
                                 lane == kDeadLane ? kafka::kDeadLetterPropertyPrefix : kafka::kTopicPropertyPrefix);
 }

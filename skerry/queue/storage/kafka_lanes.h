@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // KafkaLanes creates the topics of a queue, and decides how long their records stay. Kafka's retention cannot tell a
-// waiting task from a finished one, so in the edition the workers take its place.
+// waiting task from a finished one, so the workers take its place.
 //
 // A topic's name does not prove that it is the queue's alone. So the workers delete only in a topic whose retention.ms
 // says that they should, and only records that they have finished: a queue's own at once, and any other when Kafka
@@ -34,8 +34,6 @@ class KafkaLanes {
   const std::string& queue() const { return queue_; }
   Task<> create_missing(kafka::Admin& admin) const;
 
-  /// Whether pushers and workers use the functions below.
-  static bool keeps_tasks();
   /// Replaces the broker's default retention, unless the topic holds events. Returns how long the workers keep what is
   /// not marked as a task, or nothing if they must not delete in this topic.
   static Task<std::optional<std::chrono::milliseconds>> take_over_retention(kafka::Admin& admin, std::string topic);

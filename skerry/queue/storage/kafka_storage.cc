@@ -157,8 +157,7 @@ Task<> KafkaStorage::put(Lane lane, Envelope task) {
                                 sent.error().message());
   }
   const std::int64_t offset = co_await std::move(sent);
-  if (KafkaLanes::keeps_tasks() && kafka::internal::current_model() == nullptr)
-    co_await keep_from_expiring(lane, offset == 0);
+  if (kafka::internal::current_model() == nullptr) co_await keep_from_expiring(lane, offset == 0);
 }
 
 Task<> KafkaStorage::keep_from_expiring(Lane lane, bool may_be_new) {

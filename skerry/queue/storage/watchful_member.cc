@@ -146,10 +146,8 @@ Task<> WatchfulMember::explain_gap(kafka::TopicPartition partition, std::int64_t
 }
 
 void WatchfulMember::report_lost(const kafka::TopicPartition& partition, std::int64_t tasks) const {
-  log::error(
-      "Kafka has deleted unfinished tasks; push them again, and raise the topic's retention or let edition 2027 turn "
-      "it off",
-      {{"partition", kafka::to_string(partition)}, {"tasks", tasks}});
+  log::error("Kafka has deleted unfinished tasks; push them again, and remove the topic's own retention.ms",
+             {{"partition", kafka::to_string(partition)}, {"tasks", tasks}});
   telemetry::current()
       .metrics()
       .counter("skerry_queue_lost_tasks_total", "Tasks that Kafka deleted before they were finished",
@@ -177,7 +175,7 @@ Task<> WatchfulMember::keep_up() {
 
 Task<> WatchfulMember::tidy_topics() {
   co_await lanes_.create_missing(*admin_);
-  if (!KafkaLanes::keeps_tasks() || assigned_.empty()) co_return;
+  if (assigned_.empty()) co_return;
   std::vector<kafka::TopicPartition> partitions;
   for (const auto& [name, partition] : assigned_) partitions.push_back(name);
   const auto commits = co_await with_timeout(kLookTimeout, member_->committed(partitions));

@@ -111,7 +111,6 @@ Task<> RunnerLoop::take_turn(std::string id) {
 
 // Outside the turn, in which a read of the outbox would conflict with every transaction that publishes.
 Task<Transit> RunnerLoop::read_transit(std::string id) {
-  if (!state_.outlasts_broker()) co_return Transit();
   Transit transit{.seen_at = state_.now(), .broker_delays_replies = state_.broker_delays_replies()};
   const std::optional<SagaRow> row = co_await find_row(state_.database(), std::move(id));
   // The turn reports a damaged row.

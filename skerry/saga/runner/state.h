@@ -11,7 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/durable/internal/alarm.h"
 #include "skerry/durable/internal/housekeeping.h"
 #include "skerry/saga/action.h"
@@ -47,8 +46,6 @@ class RunnerState {
   std::vector<const Plan*> plans() const;
 
   durable::Alarm& alarm() { return alarm_; }
-  /// Whether the timeout of a command waits while the command or its reply cannot travel.
-  bool outlasts_broker() const { return outlasts_broker_; }
   bool broker_delays_replies() const { return housekeeping_->broker_delays_replies(); }
 
  private:
@@ -61,7 +58,6 @@ class RunnerState {
   std::optional<SagaMetrics> metrics_;
   durable::Alarm alarm_;
   const std::shared_ptr<durable::Housekeeping> housekeeping_ = durable::Housekeeping::of(database_);
-  const bool outlasts_broker_ = edition::has("sagas.outlast_broker");
 };
 
 }  // namespace skerry::saga::internal

@@ -65,7 +65,6 @@ TEST(SagaTransit, an_overdue_saga_starts_no_call) {
 using RunnerTransit = RunnerTest;
 
 TEST_F(RunnerTransit, a_command_times_out_only_after_it_has_left_the_outbox) {
-  const edition::Scoped edition;
   Definition<Order> order("order", 1);
   order.step("reserve").timeout(5ms).retry({.max_attempts = 1}).run([](sql::Transaction& tx, Call<Order>& call) {
     return durable::add_to_outbox(tx, durable::kEventOutbox,

@@ -61,7 +61,6 @@ Turn::Turn(RunnerState& state, sql::Transaction& tx, const AnyDefinition& defini
   // The trigger of this turn causes the next steps, so propagate its baggage, including any event IDs.
   const telemetry::Baggage& baggage = telemetry::current_baggage();
   if (!baggage.empty()) row_.baggage = baggage.header();
-  if (state.outlasts_broker()) transit_.seen_at = Time();
 }
 
 Task<std::optional<Turn>> Turn::load(RunnerState& state, sql::Transaction& tx, std::string id) {
@@ -171,12 +170,11 @@ Task<> Turn::carry_out(Effect effect) {
       telemetry::Span::start(attempt_span_name(row_.definition, input.key), attempt_span_options(trace_));
   identify_saga(span, *definition_, row_.id);
   span.set("saga.attempt", input.attempt);
-  std::optional<durable::ReceiptWatch> watch;
-  if (state_->outlasts_broker()) watch.emplace(*tx_);
+  const durable::ReceiptWatch watch(*tx_);
   Result<Change> published = co_await panic_as_error(action.command(*tx_, std::move(input))).result();
   if (!published) span.fail(published.error());
   const Change change = co_await std::move(published);
-  if (watch) progress_.steps[effect.step].receipt = watch->receipt();
+  progress_.steps[effect.step].receipt = watch.receipt();
   if (change) row_.data = co_await data_after(change);
 }
 

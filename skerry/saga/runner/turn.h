@@ -73,7 +73,7 @@ class Turn {
   Task<bool> claim();
   /// Lets the turn dispatch calls under the lease with this fencing token. Returns false if that lease is lost.
   bool keep_lease(std::int64_t fence);
-  /// In the edition, no command times out in a turn that lacks this.
+  /// No command times out in a turn that lacks this.
   void set_transit(Transit transit) { transit_ = std::move(transit); }
   /// Returns the data after the change, which must not be null. Errors: INVALID_ARGUMENT if it cannot be stored.
   Result<std::string> data_after(const Change& change) const;
@@ -102,7 +102,7 @@ class Turn {
   Progress before_;
   telemetry::SpanContext trace_;
   std::vector<PendingCall> calls_;
-  Transit transit_;
+  Transit transit_{.seen_at = Time()};
   // Set only in turns of the runner's loop, which makes the calls after the commit.
   bool may_call_ = false;
 };

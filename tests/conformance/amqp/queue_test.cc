@@ -19,7 +19,6 @@
 #include "skerry/async/race.h"
 #include "skerry/async/sync.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/kafka/internal/topic_changes.h"
 #include "skerry/kafka/producer.h"
 #include "skerry/queue/internal/memory_broker.h"
@@ -382,20 +381,7 @@ TEST_F(WorkQueue, misuse_and_an_absent_broker_are_reported) {
   });
 }
 
-TEST_F(WorkQueue, a_name_that_is_part_of_another_queue_gets_a_warning) {
-  std::string logged;
-  telemetry::Telemetry observed({.log = {.sink = std::make_unique<Lines>(logged)}});
-  with_queue([&](Jobs) -> Task<> {
-    const telemetry::AttachTelemetry attached(observed);
-    for (const char* name : {"mail.highest", "high", "mail.high", "sms.delay-1s"}) const Jobs named(broker_, name);
-    co_return;
-  });
-  EXPECT_TRUE(logged.contains(R"("mail.high")") && logged.contains(R"("sms.delay-1s")")) << logged;
-  EXPECT_FALSE(logged.contains("highest") || logged.contains(R"("high")")) << logged;
-}
-
-TEST_F(WorkQueue, the_edition_refuses_a_name_that_is_part_of_another_queue) {
-  const edition::Scoped edition;
+TEST_F(WorkQueue, refuses_a_name_that_is_part_of_another_queue) {
   with_queue([&](Jobs) -> Task<> {
     for (const char* name : {"mail.high", "mail.dead", "mail.delay-1s"}) {
       const Jobs named(broker_, name);
@@ -496,8 +482,7 @@ class KafkaQueue : public WorkQueue {
   const kafka::TopicPartition lane_{test_name(), 0};
 };
 
-TEST_F(KafkaQueue, in_the_edition_only_finished_tasks_are_deleted) {
-  const edition::Scoped edition;
+TEST_F(KafkaQueue, only_finished_tasks_are_deleted) {
   with_queue(
       [&](Jobs jobs) -> Task<> {
         const auto admin = co_await kafka::Admin::create(admin_options_);
@@ -529,7 +514,6 @@ TEST_F(KafkaQueue, in_the_edition_only_finished_tasks_are_deleted) {
 }
 
 TEST_F(KafkaQueue, workers_delete_no_record_of_others_before_kafka_would) {
-  const edition::Scoped edition;
   with_queue(
       [&](Jobs jobs) -> Task<> {
         const auto admin = co_await kafka::Admin::create(admin_options_);
@@ -570,7 +554,6 @@ TEST_F(KafkaQueue, workers_delete_no_record_of_others_before_kafka_would) {
 }
 
 TEST_F(KafkaQueue, without_commits_only_what_kafka_may_have_deleted_gets_a_warning) {
-  const edition::Scoped edition;
   std::string logged;
   telemetry::Telemetry observed({.log = {.sink = std::make_unique<Lines>(logged)}});
   with_queue(
@@ -592,7 +575,6 @@ TEST_F(KafkaQueue, without_commits_only_what_kafka_may_have_deleted_gets_a_warni
 }
 
 TEST_F(KafkaQueue, a_pusher_keeps_the_tasks_of_an_older_and_of_a_replaced_topic) {
-  const edition::Scoped edition;
   with_queue([&](Jobs jobs) -> Task<> {
     const auto admin = co_await kafka::Admin::create(admin_options_);
     const kafka::TopicSpec plain{.name = jobs.name()};
