@@ -22,11 +22,12 @@ set(SKERRY_HEADERS_platform ${SKERRY_HEADERS_network}
   <platform/settings/fields.h>)
 
 # The folders whose code no request, event or sample passes through. An optimised build compiles them for size, which
-# takes a quarter less time.
+# takes a quarter less time. The developers' build does not optimise them, which takes half.
+set(SKERRY_RARELY_RUN_OPTION -Oz CACHE STRING "How an optimised build compiles the code that is rarely run")
 set(SKERRY_RARELY_RUN cmd/skerry skerry/config skerry/nacos skerry/schedule skerry/testing "skerry/[a-z]+/testing"
   "platform/(backup|check|dashboard|data_move|deploy|dev|hosting|identity|image|mcp|operations|project|release)"
   "platform/(control|database|scaffold|scaling|settings|standalone|supervisor|collector/alerts|collector/profiles)"
-  tests/conformance)
+  "examples/(conduit|gateway|greeter|mailer|spring|todo)" tests/conformance tests/compat)
 list(JOIN SKERRY_RARELY_RUN "|" SKERRY_RARELY_RUN)
 
 # The set for the current folder.
@@ -82,7 +83,7 @@ function(skerry_sum_pch target)
   file(WRITE ${folder}/cmake_pch.hxx${CMAKE_PCH_EXTENSION}.sum "${sums}")
 endfunction()
 
-# Makes skerry_SET_pch, skerry_SET_test_pch for test programs, and skerry_SET_small_pch for rarely run code, because
+# Makes skerry_SET_pch, skerry_SET_test_pch for test programs, and skerry_SET_rare_pch for rarely run code, because
 # Clang refuses a header that was optimised otherwise. The other arguments are the headers' libraries.
 function(skerry_precompile set)
   set(targets skerry_${set}_pch)
@@ -90,7 +91,7 @@ function(skerry_precompile set)
     list(APPEND targets skerry_${set}_test_pch)
   endif()
   if(CMAKE_BUILD_TYPE MATCHES "^Rel" AND NOT SKERRY_SANITIZE AND NOT set STREQUAL "standard")
-    list(APPEND targets skerry_${set}_small_pch)
+    list(APPEND targets skerry_${set}_rare_pch)
   endif()
   foreach(target IN LISTS targets)
     set(headers ${SKERRY_HEADERS_${set}})
@@ -100,8 +101,8 @@ function(skerry_precompile set)
       list(APPEND headers <gtest/gtest.h>)
       target_link_libraries(${target} PRIVATE GTest::gtest)
       target_compile_options(${target} PRIVATE ${SKERRY_TEST_OPTIONS})
-    elseif(target MATCHES "_small_")
-      target_compile_options(${target} PRIVATE -Oz)
+    elseif(target MATCHES "_rare_")
+      target_compile_options(${target} PRIVATE ${SKERRY_RARELY_RUN_OPTION})
     endif()
     if(NOT set STREQUAL "standard")
       target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
@@ -122,9 +123,9 @@ function(skerry_share_headers target)
   cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE folder)
   if(arg_TEST)
     string(APPEND set _test)
-  elseif(TARGET skerry_${set}_small_pch AND folder MATCHES "^(${SKERRY_RARELY_RUN})")
-    string(APPEND set _small)
-    target_compile_options(${target} PRIVATE -Oz)
+  elseif(TARGET skerry_${set}_rare_pch AND folder MATCHES "^(${SKERRY_RARELY_RUN})")
+    string(APPEND set _rare)
+    target_compile_options(${target} PRIVATE ${SKERRY_RARELY_RUN_OPTION})
   endif()
   target_precompile_headers(${target} REUSE_FROM skerry_${set}_pch)
 endfunction()

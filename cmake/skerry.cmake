@@ -41,7 +41,15 @@ function(skerry_long_tests)
   set_tests_properties(${ARGN} PROPERTIES COST 60)
 endfunction()
 
-# The test program of a folder: PREFIX names the ctest entries, so that two folders may have tests of the same name.
+# The test programs whose cases neither wait nor share anything. Starting a process would be most of such a case, so a
+# run of all tests starts each program once (the label `program`) and leaves out its single cases (the label `case`).
+set(SKERRY_PURE_TESTS base disk resilience sim etcd nacos auth discovery sql_mysql testing_sql_scan protoc_gen_skerry
+  "collector_(logs|series|metrics|promql|storage|traces|jaeger|anomalies|analysis|log_summaries|requests)"
+  "platform_(settings|watch|etcd|kafka|kafka_errors|kafka_sasl|kafka_log|scaling|terminal|mcp|project|deploy)"
+  "platform_(release|regression|data_move|hosts|database|control|scaffold)")
+list(JOIN SKERRY_PURE_TESTS "|" SKERRY_PURE_TESTS)
+
+# The test program of a folder. Each case is a ctest entry, called NAME.Suite.case.
 # With ONE_PROCESS the whole program is one entry, called NAME, so that its cases can share a server that starts slowly.
 # ON_POSTGRES is a filter for the cases that run again on PostgreSQL (skerry/sql/testing/test_databases.h), in the one
 # entry NAME.postgres. Suites whose names end in OnPostgres then run only there.
@@ -75,6 +83,10 @@ function(skerry_test name)
   set(labels "")
   if(arg_LONG_FORM)
     set(labels LABELS long)
+  elseif(name MATCHES "^(${SKERRY_PURE_TESTS})_test$")
+    set(labels LABELS case)
+    add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
+    set_tests_properties(${name} PROPERTIES TIMEOUT 600 LABELS program)
   endif()
   gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST ${filter}
     PROPERTIES TIMEOUT ${arg_TIMEOUT} ${labels})

@@ -1,6 +1,6 @@
 # What needs more than one folder, and what looks at the repository itself.
 add_subdirectory(compat)
-add_subdirectory(conformance)
+add_subdirectory(conformance EXCLUDE_FROM_ALL)
 add_subdirectory(dev)
 add_subdirectory(e2e)
 add_subdirectory(fuzz)
@@ -8,4 +8,5 @@ add_subdirectory(install)
 add_subdirectory(models)
 add_subdirectory(page)
 add_subdirectory(sim)
+add_subdirectory(smoke)
 add_subdirectory(tidy)

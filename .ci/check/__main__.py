@@ -3,7 +3,6 @@
 
 import argparse
 import math
-import shutil
 import sys
 import time
 from pathlib import Path
@@ -13,23 +12,13 @@ import needs
 import suites
 from record import CODE, PATH, Part, Pass, Record, changed_files, clean_commit
 
-# Time estimates, which err on the long side. A compilation is of a unity group, with a sanitizer.
-CPU_SECONDS_PER_COMPILATION = 15
-TEST_TIME_MARGIN = 1.5
-UNKNOWN_TEST_SECONDS = 400
-# The same for disk space. An object is also copied into its library and into the compiler's cache.
-BYTES_PER_COMPILATION = 40 * 2**20
-BYTES_PER_PROGRAM = 300 * 2**20
-BYTES_FOR_TESTS = 2 * 2**30
 INTERRUPTED = 130
 
 
-def summarize(passed: list[Part], failed: list[Part], left_out: dict[Part, str]) -> bool:
-    for part, lack in left_out.items():
-        print(f"left out for lack of {lack}: {part}")
+def summarize(passed: list[Part], failed: list[Part]) -> bool:
     for part in failed:
         print(f"FAILED: {part}", *suites.failed_tests(Path("build", *part, "tests.xml")), sep="\n  ")
-    print(f"check: {len(passed)} parts passed, {len(failed)} failed, {len(left_out)} left out")
+    print(f"check: {len(passed)} parts passed, {len(failed)} failed")
     return not failed
 
 
@@ -42,7 +31,7 @@ def run_part(part: Part, record: Record) -> int | None:
     if part.suite == "plain":
         return 0
     start = time.monotonic()
-    return math.ceil(time.monotonic() - start) if suites.run_tests(*part, allow_skips=False) else None
+    return math.ceil(time.monotonic() - start) if suites.run_tests(*part) else None
 
 
 def select(names: list[str]) -> list[Part]:
@@ -80,39 +69,7 @@ def run_and_record(names: list[str], everything: bool, with_dependencies: bool) 
             record.update(part, Pass(commit, seconds))
         elif part.suite != "clang-tidy":  # its last pass remains the base to compare with
             record.update(part, None)
-    return summarize(passed, failed, {})
-
-
-def run_sanitizers_within(seconds: int) -> bool:
-    deadline = time.monotonic() + seconds
-    record = Record()
-
-    def lack_of(part: Part) -> str:
-        tests = record.passes[part].seconds if part in record.passes else UNKNOWN_TEST_SECONDS
-        spare = deadline - time.monotonic() - tests * TEST_TIME_MARGIN
-        if spare <= 0:
-            return "time"
-        compilations, programs = suites.pending_steps(part)
-        if spare <= compilations * CPU_SECONDS_PER_COMPILATION / suites.JOBS:
-            return "time"
-        needed = compilations * BYTES_PER_COMPILATION + programs * BYTES_PER_PROGRAM + BYTES_FOR_TESTS
-        return "disk space" if needed > shutil.disk_usage(suites.configured(part.suite)).free else ""
-
-    lacks: dict[Part, str] = {}
-
-    def fits(part: Part) -> bool:
-        lacks[part] = lack_of(part)
-        return not lacks[part]
-
-    waiting = sorted(select(list(suites.SANITIZERS)), key=lambda part: not record.folder_changed(part))
-    passed: list[Part] = []
-    failed: list[Part] = []
-    # The search starts over each time, because a part gets cheaper when another one has built its dependencies.
-    while part := next(filter(fits, waiting), None):
-        waiting.remove(part)
-        print(f"\n--- {part} ({deadline - time.monotonic():.0f} s left)")
-        (passed if suites.build(part) and suites.run_tests(*part, allow_skips=True) else failed).append(part)
-    return summarize(passed, failed, {part: lacks[part] for part in waiting})
+    return summarize(passed, failed)
 
 
 def run_clang_tidy(everything: bool) -> bool:
@@ -130,7 +87,6 @@ def main() -> bool:
     check.add_argument("--all", action="store_true")
     check.add_argument("--deps", action="store_true")
     check.add_argument("names", nargs="*", metavar="SUITE|FOLDER")
-    commands.add_parser("within", help="run the sanitizer parts that fit").add_argument("seconds", type=int)
     commands.add_parser("clang-tidy", help="analyse changed files").add_argument("--all", action="store_true")
     commands.add_parser("conformance", help="run conformance tests; a skip fails").add_argument("regex")
     commands.add_parser("folders", help="list the folders of a suite").add_argument("suite", choices=suites.SUITES)
@@ -142,13 +98,11 @@ def main() -> bool:
     match arguments.command:
         case "record":
             return run_and_record(arguments.names, arguments.all, arguments.deps)
-        case "within":
-            return run_sanitizers_within(arguments.seconds)
         case "clang-tidy":
             return run_clang_tidy(arguments.all)
         case "conformance":
-            return suites.run_tests("release", "tests/conformance", "--no-tests=error", "-R", arguments.regex,
-                                    allow_skips=False)
+            return suites.run_tests("release", "tests", "--no-tests=error", "-L", "^conformance$", "-R",
+                                    arguments.regex)
         case "failures":
             print(*suites.failed_tests(arguments.report), sep="\n")
             return True

@@ -16,7 +16,6 @@ TEST_JOBS = int(os.environ.get("SKERRY_TEST_JOBS", JOBS))
 # Each is named after its CMake preset, except for clang-tidy. The plain suite has no tests: it compiles every file of
 # the libraries and programs on its own, which finds the missing includes that the unity builds hide.
 SUITES = ("release", "clang-tidy", "tsan", "asan", "plain")
-SANITIZERS = ("tsan", "asan")
 # Test folders that start no program of another folder.
 SELF_CONTAINED = ("tests/conformance/postgres", "tests/conformance/redis")
 # ThreadSanitizer covers the folders in which several threads share an object: these, and all of platform/.
@@ -65,27 +64,23 @@ def ninja(preset: str, *arguments: str) -> list[str]:
     return ["ninja", "-C", str(configured(preset)), f"-j{JOBS}", *arguments]
 
 
-def target(part: Part) -> str:
+def targets(part: Part) -> list[str]:
     # The tests below tests/ start programs of other folders.
-    return "all" if part.folder.startswith("tests/") and part.folder not in SELF_CONTAINED else f"{part.folder}/all"
+    if not part.folder.startswith("tests/") or part.folder in SELF_CONTAINED:
+        return [f"{part.folder}/all"]
+    return ["all", "tests/conformance/all"] if part.folder.startswith("tests/conformance/") else ["all"]
 
 
 def dependencies(part: Part) -> list[str]:
     """The folders whose libraries and programs the part builds on."""
     preset = "release" if part.suite == "clang-tidy" else part.suite
-    inputs = "\n" + subprocess.check_output(ninja(preset, "-t", "inputs", target(part)), text=True)
+    inputs = "\n" + subprocess.check_output(ninja(preset, "-t", "inputs", *targets(part)), text=True)
     return [folder for folder in folders() if f"\n{folder}/" in inputs]
-
-
-def pending_steps(part: Part) -> tuple[int, int]:
-    """How many objects and how many programs the part has yet to build."""
-    plan = subprocess.run(ninja(part.suite, "-n", target(part)), stdout=subprocess.PIPE, text=True, check=True)
-    return plan.stdout.count("Building CXX object"), plan.stdout.count("Linking CXX executable")
 
 
 def build(part: Part) -> bool:
     (configured(part.suite) / part.folder / "tests.xml").unlink(missing_ok=True)
-    return subprocess.run(ninja(part.suite, "-k0", target(part)), check=False).returncode == 0
+    return subprocess.run(ninja(part.suite, "-k0", *targets(part)), check=False).returncode == 0
 
 
 def passes_without_reports(command: list[str], starts_programs: bool) -> bool:
@@ -111,15 +106,15 @@ def failed_tests(report: Path) -> list[str]:
             for case in cases if case.get("status") == "fail"]
 
 
-def run_tests(preset: str, folder: str, *options: str, allow_skips: bool) -> bool:
+def run_tests(preset: str, folder: str, *options: str) -> bool:
+    """Runs each case in a process of its own. A skipped test is a failure."""
     report = configured(preset) / folder / "tests.xml"
     report.unlink(missing_ok=True)
     command = ["ctest", "--test-dir", str(configured(preset) / folder), f"-j{TEST_JOBS}", "--output-on-failure",
-               "--output-junit", str(report), "--test-output-truncation", "head", "--no-tests=ignore", *options]
+               "--output-junit", str(report), "--test-output-truncation", "head", "--no-tests=ignore",
+               "-LE", "^program$", *options]
     if not passes_without_reports(command, starts_programs=folder.startswith("tests/")):
         return False
-    if allow_skips:
-        return True
     skipped = [case for case in ElementTree.parse(report).iter("testcase") if case.get("status") != "run"]
     for case in skipped:
         print(f"{case.get('name')} was skipped, which counts as a failure here:\n{case.findtext('system-out')}")

@@ -1,4 +1,4 @@
-# Clients and servers that others wrote, and the servers as processes: ./dev conformance runs these alone.
+# Clients and servers that others wrote, and the servers as processes: ./dev conformance builds and runs these.
 set_directory_properties(PROPERTIES LABELS conformance)
 add_subdirectory(auth)
 add_subdirectory(alerts)

@@ -78,8 +78,6 @@ class CheckTest(unittest.TestCase):
         self.assertEqual(self.check("record", "asan"), [SIM])
         self.assertEqual(self.recorded(), {BASE: self.first, SIM: second})
         self.commit({"skerry/sim/new": "2"})
-        self.assertEqual(self.check("within", "3600"), [SIM, BASE])
-        self.assertEqual(self.recorded(), {BASE: self.first, SIM: second})
         self.assertEqual(self.check("record", "--all", "asan"), [SIM, BASE])
 
     def test_deps_adds_the_folders_that_build_on_a_changed_one(self) -> None:
@@ -102,7 +100,6 @@ class CheckTest(unittest.TestCase):
             commit = self.commit({"skerry/base/build.sh": build, "skerry/base/test.sh": test})
             self.check("record", "--all", "asan", status=1)
             self.assertEqual(self.recorded(), {SIM: commit})
-            self.check("within", "3600", status=1)
             self.assertIn(f"FAILED: {BASE}", self.output)
             self.assertEqual("base_test (after " in self.output, test == "false")
 
@@ -112,11 +109,10 @@ class CheckTest(unittest.TestCase):
         self.check("failures", "build/asan/skerry/base/tests.xml")
         self.assertRegex(self.output, r"^base_test \(after .*\n(    .*\n){9}    the cause\n$")
 
-    def test_a_skipped_test_fails_the_full_check_but_not_ci(self) -> None:
+    def test_a_skipped_test_fails_the_full_check(self) -> None:
         self.commit({"skerry/sim/test.sh": "echo the server is missing; exit 77"})
         self.check("record", "--all", "asan", status=1)
         self.assertRegex(self.output, "sim_test was skipped.*\nthe server is missing")
-        self.check("within", "3600")
 
     def add_e2e_folder(self, test: str) -> None:
         self.commit({"CMakeLists.txt": (self.root / "CMakeLists.txt").read_text() + "add_subdirectory(tests/e2e)",
@@ -147,24 +143,6 @@ class CheckTest(unittest.TestCase):
         self.record.write_text(f"{BASE} {self.first} 1\r\n{SIM} 0123456789ab 1\r\n")
         self.assertEqual(self.check("record", "asan"), [SIM])
 
-    def test_leaves_out_a_part_whose_tests_do_not_fit(self) -> None:
-        self.record.write_text(f"{BASE} {self.first} 4000\n{SIM} {self.first} 1\n")
-        self.assertEqual(self.check("within", "3600"), [SIM])
-        self.assertIn(f"left out for lack of time: {BASE}", self.output)
-        self.assertEqual(self.check("within", "0"), [])
-
-    def test_leaves_out_a_part_whose_build_does_not_fit(self) -> None:
-        large = FOLDER.replace("@", "base").replace("Building CXX object", "Building CXX object" * 100_000)
-        self.commit({"skerry/base/CMakeLists.txt": large})
-        self.assertEqual(self.check("within", "1000"), [SIM])
-
-    def test_leaves_out_a_part_whose_programs_would_fill_the_disk(self) -> None:
-        programs = shutil.disk_usage(self.root).total // 2**28 + 1
-        large = FOLDER.replace("@", "base").replace("Building CXX object", "Linking CXX executable" * programs)
-        self.commit({"skerry/base/CMakeLists.txt": large})
-        self.assertEqual(self.check("within", "3600"), [SIM])
-        self.assertIn(f"left out for lack of disk space: {BASE}", self.output)
-
     def test_clang_tidy_selects_what_changed_since_its_last_pass_even_after_a_rebase(self) -> None:
         def selected() -> list[str]:
             program = ("from clang_tidy import *; part = Part('clang-tidy', 'skerry/sim');"
@@ -179,8 +157,10 @@ class CheckTest(unittest.TestCase):
         for commit in (passed, "0123456789ab"):
             self.commit({".ci/passed.tsv": f"clang-tidy skerry/sim {commit} 0"})
             self.assertEqual(selected(), [])
-            self.commit({"skerry/sim/a.cc": f"// {commit}"})
-            self.commit({"skerry/sim/b.h": f"// {commit}"})
+            self.commit({"skerry/sim/c.cc": f"// {commit}\n  /// Only documentation."})
+            self.assertEqual(selected(), [])
+            self.commit({"skerry/sim/a.cc": f"// NOLINT {commit}"})
+            self.commit({"skerry/sim/b.h": f"int b_{commit};"})
             self.assertEqual(selected(), ["a.cc", "b.cc"])
 
     def test_clang_tidy_reports_a_finding_in_a_group_with_its_own_file_and_line(self) -> None:

@@ -1,10 +1,10 @@
-# Backups of the shop under load, restored and audited. ./dev conformance takes 20, and ./dev test one.
+# Backups of the shop under load, restored and audited. ./dev conformance takes 20, and ./dev test NAME one.
 add_test(NAME conformance.backup.moments
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/moments_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 # The steps of docs/operate/engines.md.
 add_test(NAME conformance.backup.postgres_and_kafka
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/external_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
-# What a backup sends to a restic repository. ./dev conformance measures it with 1 GB, and ./dev test with 100 MB.
+# What a backup sends to a restic repository. ./dev conformance measures it with 1 GB, and ./dev test NAME with 100 MB.
 add_test(NAME conformance.backup.repository
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/repository_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 # Under a sanitizer, one shop needs two cores while it copies its seed data.

@@ -8,7 +8,7 @@
 has only the permissions that docs/build/events.md lists. Of three, the next node restarts during each stage. The suites
 get the brokers' address and a file of client properties, and nothing else. Ends with 77 where a peer is missing.
 
-`embedded` needs no peer, so `./dev test` runs it too. It then runs one stage, and all with SKERRY_KAFKA_ALL_SUITES.
+`embedded` needs no peer, so `./dev test NAME` can run it: one stage, or all with SKERRY_KAFKA_ALL_SUITES.
 """
 
 import concurrent.futures
