@@ -75,8 +75,7 @@ endfunction()
 function(skerry_install_headers)
   get_property(modules DIRECTORY ${PROJECT_SOURCE_DIR}/skerry PROPERTY SUBDIRECTORIES)
   list(TRANSFORM modules APPEND /internal OUTPUT_VARIABLE internals)
-  # grpc/services holds only forwarding headers.
-  foreach(folder IN LISTS modules internals ITEMS ${PROJECT_SOURCE_DIR}/skerry/grpc/services)
+  foreach(folder IN LISTS modules internals)
     if(IS_DIRECTORY ${folder})
       cmake_path(RELATIVE_PATH folder BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE path)
       # The expression matches subfolders: names without an extension.
@@ -84,19 +83,6 @@ function(skerry_install_headers)
         FILES_MATCHING PATTERN "*.h" REGEX "/${path}/+[^./]+$" EXCLUDE)
     endif()
   endforeach()
-endfunction()
-
-# A program that was written for one release builds with every later one, so the package answers to earlier versions.
-function(skerry_write_version_file path)
-  write_basic_package_version_file(${path} COMPATIBILITY AnyNewerVersion)
-  file(READ ${path} standard_checks)
-  file(WRITE ${path} [[
-# A project may ask for exactly a released version, as those of `skerry new` 0.1.0 do, and would otherwise fetch it.
-if(NOT PACKAGE_FIND_VERSION_RANGE AND PACKAGE_FIND_VERSION MATCHES "^0[.][12][.]0$")
-  set(PACKAGE_VERSION_EXACT TRUE)
-endif()
-
-]] "${standard_checks}")
 endfunction()
 
 function(skerry_install)
@@ -135,7 +121,8 @@ function(skerry_install)
   endif()
   configure_package_config_file(${PROJECT_SOURCE_DIR}/cmake/skerryConfig.cmake.in
     ${PROJECT_BINARY_DIR}/package/skerryConfig.cmake INSTALL_DESTINATION ${package_folder} PATH_VARS static_folder)
-  skerry_write_version_file(${PROJECT_BINARY_DIR}/package/skerryConfigVersion.cmake)
+  write_basic_package_version_file(${PROJECT_BINARY_DIR}/package/skerryConfigVersion.cmake
+    COMPATIBILITY AnyNewerVersion)
   install(FILES
     ${PROJECT_BINARY_DIR}/package/skerryConfig.cmake ${PROJECT_BINARY_DIR}/package/skerryConfigVersion.cmake
     ${PROJECT_SOURCE_DIR}/cmake/dependencies.cmake ${PROJECT_SOURCE_DIR}/cmake/skerry_protobuf.cmake

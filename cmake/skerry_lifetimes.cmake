@@ -22,7 +22,7 @@ function(skerry_check_lifetimes target)
 #define SKERRY_CHECK_LIFETIMES 1
 #pragma clang diagnostic ignored "-Wpragma-clang-attribute"
 #pragma clang attribute skerry.push([[clang::coro_wrapper]], apply_to = function)
-#ifdef SKERRY_EDITION
+#ifdef SKERRY_HAS_CHECKS
 #include "skerry/base/internal/nodiscard_result.h"
 #endif
 #endif]=]

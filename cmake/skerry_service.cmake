@@ -1,9 +1,9 @@
 # skerry_add_service(NAME MAIN file SOURCES file ... [TESTS file ...] [SQL_TEST file] [DIRECTORY dir]
-#   [DEPS target ...] [TEST_DEPS target ...] [NO_PRECOMPILED_HEADER] [EDITION year])
+#   [DEPS target ...] [TEST_DEPS target ...] [NO_PRECOMPILED_HEADER])
 #
 # One service of a project: the library NAME_lib and the program NAME. With BUILD_TESTING, also the tests NAME_test,
 # NAME_sql and, with clang, NAME_lifetimes. With CHECK_LIFETIMES, the library itself is compiled with
-# skerry_check_lifetimes(). docs/build/projects.md explains the arguments.
+# skerry_check_lifetimes(). All targets get skerry_add_checks(). docs/build/projects.md explains the arguments.
 #
 #   skerry_add_service(mailer DIRECTORY services/mailer MAIN main.cc SOURCES service.cc DEPS greeter_api)
 
@@ -12,7 +12,7 @@ function(skerry_add_service name)
     ${ARGN})
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_MAIN OR NOT arg_SOURCES)
     message(FATAL_ERROR "skerry_add_service(${name}): expected MAIN with one file, SOURCES, and optionally TESTS, "
-      "SQL_TEST, DIRECTORY, DEPS, TEST_DEPS, EDITION and NO_PRECOMPILED_HEADER")
+      "SQL_TEST, DIRECTORY, DEPS, TEST_DEPS and NO_PRECOMPILED_HEADER")
   endif()
   if(DEFINED arg_DIRECTORY)
     foreach(files arg_MAIN arg_SOURCES arg_TESTS arg_SQL_TEST)
@@ -55,11 +55,9 @@ function(skerry_add_service name)
     list(APPEND targets ${name}_sql_check)
   endif()
 
-  if(DEFINED arg_EDITION OR "EDITION" IN_LIST arg_KEYWORDS_MISSING_VALUES)
-    foreach(target ${name}_lib ${targets})
-      skerry_set_edition(${target} "${arg_EDITION}")
-    endforeach()
-  endif()
+  foreach(target ${name}_lib ${targets})
+    skerry_add_checks(${target})
+  endforeach()
 
   # These calls wait for the end of the directory, so that they see what the project adds to the targets.
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
@@ -74,14 +72,14 @@ function(skerry_add_service name)
   endif()
 endfunction()
 
-# skerry_add_simulation(SOURCES file ... [DEPS target ...] [EDITION year])
+# skerry_add_simulation(SOURCES file ... [DEPS target ...])
 #
 # With BUILD_TESTING, adds to the test program system_simulation, which `skerry simulate` runs. Call it once or several
 # times. docs/build/simulation.md explains such tests.
 function(skerry_add_simulation)
   cmake_parse_arguments(arg "" "EDITION" "SOURCES;DEPS" ${ARGN})
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_SOURCES)
-    message(FATAL_ERROR "skerry_add_simulation: expected SOURCES, and optionally DEPS and EDITION")
+    message(FATAL_ERROR "skerry_add_simulation: expected SOURCES, and optionally DEPS")
   endif()
   if(NOT BUILD_TESTING)
     return()
@@ -93,6 +91,7 @@ function(skerry_add_simulation)
     target_link_libraries(system_simulation PRIVATE skerry::simulator GTest::gtest_main)
     target_compile_definitions(system_simulation PRIVATE SKERRY_PROJECT_FILE="${PROJECT_SOURCE_DIR}/skerry.yaml"
       SKERRY_REGRESSIONS_FILE="${PROJECT_SOURCE_DIR}/simulation.seeds")
+    skerry_add_checks(system_simulation)
     add_test(NAME simulation COMMAND system_simulation)
     if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_BUILD_TYPE STREQUAL "Debug")
       cmake_language(DEFER CALL _skerry_share_precompiled_header system_simulation)
@@ -100,51 +99,48 @@ function(skerry_add_simulation)
   endif()
   target_sources(system_simulation PRIVATE ${arg_SOURCES})
   target_link_libraries(system_simulation PRIVATE ${arg_DEPS})
-  if(DEFINED arg_EDITION OR "EDITION" IN_LIST arg_KEYWORDS_MISSING_VALUES)
-    skerry_set_edition(system_simulation "${arg_EDITION}")
-  endif()
 endfunction()
 
-# skerry_set_edition(TARGET year)
+# skerry_add_checks(TARGET)
 #
-# Compiles the target's own sources with the edition's errors. The target, or every program that links it, runs in the
-# edition whatever SKERRY_EDITION says.
-function(skerry_set_edition target edition)
-  if(NOT edition STREQUAL "2027")
-    message(FATAL_ERROR "${target}: unknown edition '${edition}'; write 2027, or upgrade Skerry for a later one")
-  endif()
-  get_property(has_edition TARGET ${target} PROPERTY SKERRY_EDITION SET)
-  if(has_edition)
+# Makes a dropped Result and a forgotten co_await or co_return errors in the target's own sources. Programs that link
+# the target lose the code, data and shared libraries that nothing refers to.
+function(skerry_add_checks target)
+  get_property(has_checks TARGET ${target} PROPERTY SKERRY_HAS_CHECKS)
+  if(has_checks)
     return()
   endif()
-  set_property(TARGET ${target} PROPERTY SKERRY_EDITION ${edition})
+  set_property(TARGET ${target} PROPERTY SKERRY_HAS_CHECKS ON)
 
-  # The linker takes a definition from an archive once, however many libraries of a program ask for it.
-  set(library skerry_edition_${edition})
+  # The instantiation that nodiscard_result.h declares. It has to come from the project's compiler.
+  set(library skerry_checked_result)
   if(NOT TARGET ${library})
     set(source ${CMAKE_BINARY_DIR}/generated/${library}.cc)
     file(CONFIGURE OUTPUT ${source} CONTENT [[
 #include "skerry/base/result.h"
 template class std::expected<void, skerry::Error>;
-extern "C" const char skerry_built_edition[] = "@edition@";
 ]])
     add_library(${library} STATIC EXCLUDE_FROM_ALL ${source})
     target_link_libraries(${library} PUBLIC skerry::base)
     set_target_properties(${library} PROPERTIES EXPORT_COMPILE_COMMANDS OFF POSITION_INDEPENDENT_CODE ON)
-    # Skerry's own reference is weak, which takes nothing from an archive.
-    target_link_options(${library} INTERFACE LINKER:--undefined=skerry_built_edition LINKER:--gc-sections,--as-needed)
+    target_link_options(${library} INTERFACE LINKER:--gc-sections,--as-needed)
   endif()
   # target_link_libraries would bind the project to one of its two signatures.
   set_property(TARGET ${target} APPEND PROPERTY LINK_LIBRARIES ${library})
   set_property(TARGET ${target} APPEND PROPERTY INTERFACE_LINK_LIBRARIES ${library})
-  target_compile_definitions(${target} PRIVATE SKERRY_EDITION=${edition})
-  # The lifetime check includes the header itself, after its pragma.
+  # The lifetime check includes the header itself, after its pragma, where it finds this definition.
+  target_compile_definitions(${target} PRIVATE SKERRY_HAS_CHECKS)
   set(needs_header "$<AND:$<COMPILE_LANGUAGE:CXX>,$<NOT:$<BOOL:$<TARGET_PROPERTY:SKERRY_CHECKS_LIFETIMES>>>>")
   target_compile_options(${target} PRIVATE
     "$<$<COMPILE_LANGUAGE:CXX>:-Werror=return-type;-Werror=unused-result;-Werror=unused-value>"
     # For a stored Task. With NDEBUG, this would also refuse a variable that only an assert() reads.
     "$<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CONFIG:Debug>>:-Werror=unused-variable;-Wno-error=unused-const-variable>"
     "$<${needs_header}:SHELL:-include skerry/base/internal/nodiscard_result.h>")
+endfunction()
+
+# Projects of release 0.3 write this, and EDITION in the functions above.
+function(skerry_set_edition target year)
+  skerry_add_checks(${target})
 endfunction()
 
 # skerry_add_checked_sql(TARGET SOURCES file ... [LISTED file ...])
@@ -243,17 +239,13 @@ function(_skerry_share_precompiled_header target)
     return()
   endif()
 
-  get_property(edition TARGET ${target} PROPERTY SKERRY_EDITION)
-  # Skerry's headers hold some of the edition's errors.
-  set(shared skerry_service_headers${edition})
+  set(shared skerry_service_headers)
   if(NOT TARGET ${shared})
     set(source ${CMAKE_CURRENT_BINARY_DIR}/generated/${shared}.cc)
     file(CONFIGURE OUTPUT ${source} CONTENT "")
     add_library(${shared} OBJECT EXCLUDE_FROM_ALL ${source})
     target_link_libraries(${shared} PRIVATE skerry::service)
-    if(edition)
-      skerry_set_edition(${shared} ${edition})
-    endif()
+    skerry_add_checks(${shared})
     # Not skerry/base/model.h, whose short names a program gets only by asking for them.
     target_precompile_headers(${shared} PRIVATE
       <skerry/service/service.h> <skerry/sql/database.h> <skerry/events/service_bus.h> <google/protobuf/message.h>)

@@ -19,7 +19,7 @@ from targets import Figure, write_figures
 BIN = Path(__file__).resolve().parent
 CORES = len(os.sched_getaffinity(0))
 RUNS = 3
-ALONE = {"SKERRY_EDITION": "2027", "SKERRY_ETCD": "none", "SKERRY_KAFKA": "none", "OTEL_EXPORTER_OTLP_ENDPOINT": "none"}
+ALONE = {"SKERRY_ETCD": "none", "SKERRY_KAFKA": "none", "OTEL_EXPORTER_OTLP_ENDPOINT": "none"}
 Measure = Callable[[], float]
 
 

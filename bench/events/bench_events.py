@@ -7,7 +7,7 @@ serializable transaction, which in the last three also adds it to an inbox. Ever
 a fresh PostgreSQL and `skerry kafka`, which both flush before they acknowledge. An event counts once for all its hops.
 Processor time is that of the stages, the database and the broker. Latency is from the first effect to the last.
 
-Skerry has the defaults of edition 2027, without a registry or a collector. Watermill is tuned:
+Skerry has its defaults, without a registry or a collector. Watermill is tuned:
 
 - Its forwarder polls, by default once a second. A short interval lowers latency, and a long one makes larger batches.
   So it runs with several intervals, and each figure is compared with its best one. A poll reads up to 250 rows.
@@ -58,7 +58,7 @@ class Chain:
         broker = f"127.0.0.1:{broker_port}"
 
         def start(command: list[str], port: int, variables: dict[str, str]) -> None:
-            process = Process(command, env=clean_environment() | {"SKERRY_EDITION": "2027"} | variables, cwd=folder)
+            process = Process(command, env=clean_environment() | variables, cwd=folder)
             self._processes.append(stack.enter_context(contextlib.closing(process)))
             process.wait_for_port(port)
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """An everyday service in Skerry, Go and Rust, on one PostgreSQL: requests per second of the services' processor time,
-the database's processor time, p99 at a fixed rate, and memory. Skerry has the defaults of edition 2027, and so
+the database's processor time, p99 at a fixed rate, and memory. Skerry has its defaults, and so
 traces, metrics, a registry, serializable transactions and reads that share connections.
 """
 
@@ -95,7 +95,7 @@ def main() -> None:
     parser.add_argument("--rates-only", action="store_true", help="skip the latencies")
     options = parser.parse_args()
     with contextlib.ExitStack() as stack:
-        rig = Rig(stack, edition="2027")
+        rig = Rig(stack)
         programs = [rig.skerry("Skerry"), rig.peer("Go"), rig.peer("Rust")]
         if options.baseline:
             programs.append(rig.skerry("baseline", program=options.baseline))

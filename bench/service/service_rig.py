@@ -106,10 +106,9 @@ class Answer:
 
 
 class Rig:
-    def __init__(self, stack: contextlib.ExitStack, edition: str = "") -> None:
+    def __init__(self, stack: contextlib.ExitStack) -> None:
         os.sched_setaffinity(0, {LOAD_PROCESSOR})
         self._stack = stack
-        self._edition = {"SKERRY_EDITION": edition} if edition else {}
         self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="skerry-bench-")))
         self.database = Postgres(stack, "--max-connections=200", "--synchronous-commit=off")
         self.database.run(TABLES + FULL_SHELVES)
@@ -138,7 +137,7 @@ class Rig:
         platform.seconds_to_ready()
         endpoints = platform.endpoints()
         variables = {"SKERRY_DATABASE": self.database.url, "SKERRY_ETCD": endpoints["etcd"],
-                     "OTEL_EXPORTER_OTLP_ENDPOINT": "http://" + endpoints["otlp_grpc"]} | self._edition
+                     "OTEL_EXPORTER_OTLP_ENDPOINT": "http://" + endpoints["otlp_grpc"]}
         front, stock = free_ports(2)
         return self._when_whole(Services(name, front, [
             self._start([program, "--listen", f"127.0.0.1:{port}", *options], port, variables | {"SERVICE": role})

@@ -22,4 +22,4 @@ def project_text(mode: str, times: dict[str, int], instances: dict[str, int]) ->
                          "config": config})
     routes = [{"path_prefix": path, "methods": ["GET", "POST"], "service": service}
               for path, service in ROUTES.items()]
-    return f"edition: 2027\ngateway: {json.dumps({'routes': routes})}\nservices: {json.dumps(services)}\n"
+    return f"gateway: {json.dumps({'routes': routes})}\nservices: {json.dumps(services)}\n"

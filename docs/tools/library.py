@@ -33,9 +33,8 @@ def for_doxygen(header: str) -> str:
 
 
 def public_headers() -> dict[str, str]:
-    texts = {path.relative_to(ROOT).as_posix(): path.read_text(encoding="utf-8")
-             for path in sorted(ROOT.glob("skerry/*/*.h"))}
-    return {path: text for path, text in texts.items() if "\n// Forwarding header" not in text}
+    return {path.relative_to(ROOT).as_posix(): path.read_text(encoding="utf-8")
+            for path in sorted(ROOT.glob("skerry/*/*.h"))}
 
 
 def run_doxygen(folder: Path) -> None:

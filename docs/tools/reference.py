@@ -15,7 +15,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/tidy"))
 import command_pages  # noqa: E402
-import edition_page  # noqa: E402
 import key_page  # noqa: E402
 import metric_page  # noqa: E402
 from tree import Tree  # noqa: E402
@@ -25,7 +24,7 @@ NOTICE = "\n<!-- ./dev docs reference writes this page. -->\n"
 
 def pages(programs: list[Path]) -> dict[str, str]:
     tree = Tree.read(ROOT)
-    made = {"metrics.md": metric_page.page(tree), "editions.md": edition_page.page(tree)}
+    made = {"metrics.md": metric_page.page(tree)}
     if programs:
         made |= command_pages.pages(*programs)
         schema = json.loads(subprocess.check_output([programs[0], "schema"], timeout=60))

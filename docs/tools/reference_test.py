@@ -8,7 +8,6 @@ from unittest import mock
 
 import reference  # First, because it makes tests/tidy importable.
 import command_pages
-import edition_page
 import key_page
 import library
 import metric_page
@@ -26,19 +25,6 @@ class MetricTest(unittest.TestCase):
     def test_a_help_text_that_cannot_be_read_is_an_error(self) -> None:
         with self.assertRaisesRegex(SystemExit, "a_bytes"):
             self.found('m.gauge("a_bytes", help, {{"label", value}});')
-
-
-class EditionTest(unittest.TestCase):
-    def page(self, code: str) -> str:
-        table = '{k2027, kGateway, "a.b",\n "One, "\n "two.", "[x, y]"},'
-        return edition_page.page(Tree({edition_page.TABLE: table, "skerry/a/b.cc": code}))
-
-    def test_an_entry_is_listed_with_its_default(self) -> None:
-        self.assertIn("### The gateway\n\n- `a.b: [x, y]`. One, two.\n", self.page('edition::has("a.b")'))
-
-    def test_the_names_in_the_table_and_in_the_code_must_agree(self) -> None:
-        with self.assertRaisesRegex(SystemExit, "lacks a.c\nno code asks for a.b"):
-            self.page('edition::has("a.c")')
 
 
 class SharedOptionTest(unittest.TestCase):

@@ -1,7 +1,7 @@
 skerry_proto_library(conduit_proto PROTOS users.proto GRPC)
 add_library(conduit_api STATIC api.cc)
 target_link_libraries(conduit_api PUBLIC conduit_proto skerry::auth skerry::service)
-skerry_set_edition(conduit_api 2027)
+skerry_add_checks(conduit_api)
 skerry_use_pch(conduit_api)
 
 # conduit_service(NAME SOURCE MAIN MIGRATION...): the library conduit_NAME and the program conduit-NAME.

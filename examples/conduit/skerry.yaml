@@ -1,5 +1,4 @@
 # CONDUIT_SECRET=$(openssl rand -hex 32) skerry dev examples/conduit/skerry.yaml
-edition: 2027
 platform:
   database: ${DATABASE_URL:-}
 gateway:

@@ -1,7 +1,6 @@
 # Two functions that run only while there are events for them:
 #   skerry dev examples/functions/skerry.yaml
 #   curl http://127.0.0.1:8080/signups --json '{"name": "Skerry"}'
-edition: 2027
 gateway:
   routes:
     - {path: /signups, publish: {topic: signups, type: user.created}}

@@ -1,4 +1,3 @@
-edition: 2027
 gateway:
   routes:
     - path_prefix: /api

@@ -1,5 +1,4 @@
 # Step 2 of docs/learn/tutorial.md: skerry dev examples/greeter/skerry.yaml
-edition: 2027
 gateway:
   openapi: true
   routes:

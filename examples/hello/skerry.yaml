@@ -1,5 +1,4 @@
 # One service behind the gateway: skerry dev examples/hello/skerry.yaml
-edition: 2027
 gateway:
   routes:
     - {path_prefix: /hello, methods: [GET], service: hello}

@@ -1,5 +1,4 @@
 # Step 3 of docs/learn/tutorial.md: skerry dev examples/mailer/skerry.yaml
-edition: 2027
 gateway:
   openapi: true
   routes:

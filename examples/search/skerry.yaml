@@ -1,5 +1,4 @@
 # ./dev run search, which sets the variables by start.sh
-edition: 2027
 gateway:
   routes:
     - {path_prefix: /api, service: catalogue}

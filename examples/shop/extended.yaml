@@ -1,5 +1,4 @@
 # The shop in events mode, with services that it can also do without: `skerry dev examples/shop/extended.yaml`.
-edition: 2027
 gateway:
   openapi: true
   routes:

@@ -1,6 +1,5 @@
 # The shop with logins, limits and a canary release; examples/shop/README.md shows how to sign in.
 #   SHOP_ADMIN_PASSWORD=... skerry dev examples/shop/secured.yaml
-edition: 2027
 gateway:
   default_access: deny
   auth:

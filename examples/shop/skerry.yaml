@@ -1,5 +1,4 @@
 # The shop: `skerry dev examples/shop/skerry.yaml` starts it together with the platform.
-edition: 2027
 
 # Each service keeps its data in an SQLite file. This line moves them to PostgreSQL, with a schema for each:
 # platform: {database: "postgres://shop:${SHOP_DATABASE_PASSWORD}@127.0.0.1/shop"}

@@ -1,5 +1,4 @@
 # On Eureka and Spring Cloud Config: skerry dev examples/spring/eureka.yaml
-edition: 2027
 platform:
   registry: eureka://${EUREKA_ADDRESS:-127.0.0.1:8761}
   config: spring://${CONFIG_ADDRESS:-127.0.0.1:8888}?poll_interval=2s

@@ -1,5 +1,4 @@
 # On Nacos: skerry dev examples/spring/nacos.yaml
-edition: 2027
 platform:
   registry: nacos://${NACOS_ADDRESS:-127.0.0.1:8848}
   config: nacos://${NACOS_ADDRESS:-127.0.0.1:8848}?syntax=spring&shared=application

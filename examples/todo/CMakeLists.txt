@@ -1,6 +1,6 @@
 add_library(todo_service STATIC todo.cc)
 target_link_libraries(todo_service PUBLIC skerry::service_events)
-skerry_set_edition(todo_service 2027)
+skerry_add_checks(todo_service)
 add_executable(todo main.cc)
 target_link_libraries(todo PRIVATE todo_service)
 skerry_use_pch(todo_service)

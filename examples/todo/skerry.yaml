@@ -1,5 +1,4 @@
 # Step 1 of docs/learn/tutorial.md: skerry dev examples/todo/skerry.yaml
-edition: 2027
 gateway:
   openapi: true
   routes:

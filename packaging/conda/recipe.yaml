@@ -5,7 +5,7 @@ context:
 
 package:
   name: skerry
-  version: 0.3.0
+  version: 0.4.0
 
 source:
   path: ../..

@@ -13,7 +13,6 @@
 #include "platform/scaffold/yaml_append.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/unique_fd.h"
-#include "skerry/base/version.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 
@@ -105,13 +104,6 @@ Result<FileChange> edit_build_file(const fs::path& root, const ServicePlan& plan
   return FileChange{kBuildFile, *text + with_line_endings_of(*text, lines), *text};
 }
 
-/// The edition that the project names, in its build or, as one without services does, only in its project file.
-edition::Edition edition_of_build(const fs::path& root) {
-  const bool has_it = has_match(read_text(root / kBuildFile).value_or(""), R"((?m)^[^#\n]*\bEDITION\s+"?2027\b)") ||
-                      has_match(read_text(root / kProjectFile).value_or(""), R"((?m)^edition:\s*["']?2027\b)");
-  return has_it ? edition::Edition::k2027 : edition::Edition::kNone;
-}
-
 std::string lines_to_add(const ServicePlan& plan) {
   return fmt::format("Add this to the end of CMakeLists.txt:\n\n{}\nAdd these entries to skerry.yaml:\n\n{}",
                      plan.cmake_lines, project_file_with("", plan).value());
@@ -149,11 +141,6 @@ std::string next_steps(const AddOptions& options, const fs::path& root, const Se
   std::string text = fmt::format("Added {} to {}:\n\n", plan.name, root.string());
   for (const FileChange& file : plan.files) text += file.path.string() + "\n";
   text += options.no_edit ? "\n" + lines_to_add(plan) : "CMakeLists.txt (edited)\nskerry.yaml (edited)\n";
-  if (read_text(root / kBuildFile).value_or("").contains("set(SKERRY_PINNED_VERSION 0.1.0)")) {
-    text += fmt::format(
-        "\nSkerry 0.1.0 cannot build this service. If the build fetches Skerry, set SKERRY_GIT_TAG to a tag of {}.\n",
-        kVersion);
-  }
   return text + fmt::format("\nStart or restart `skerry dev --watch skerry.yaml`. Then, in another terminal:\n\n{}\n",
                             plan.trial);
 }
@@ -162,8 +149,7 @@ std::string next_steps(const AddOptions& options, const fs::path& root, const Se
 
 Result<std::string> add_service(const AddOptions& options, const fs::path& directory) {
   const Result<fs::path> root = find_project(directory);
-  const Result<ServicePlan> plan = plan_service(options.name, options.kind, ServicePlace::kOwnFolder,
-                                                root ? edition_of_build(*root) : edition::Edition::kNone);
+  const Result<ServicePlan> plan = plan_service(options.name, options.kind, ServicePlace::kOwnFolder);
   if (!plan) return fail(plan.error());
   if (!root) return fail(root.error());
   // Of two commands at once, one would otherwise lose its edits. A file system without locks is no reason to refuse.

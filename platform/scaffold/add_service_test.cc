@@ -70,18 +70,6 @@ TEST_F(AddCommand, fills_an_empty_project_even_with_names_that_mean_something_in
   EXPECT_EQ(services_in(parent_.path("empty")), 3U);
 }
 
-TEST_F(AddCommand, writes_the_edition_only_in_a_project_that_has_it) {
-  const auto gets_edition = [this](const std::string& name, const char* project_file) {
-    std::ofstream(root_ / "skerry.yaml") << project_file;
-    EXPECT_TRUE(add_service({.name = name}, root_));
-    return files().at("CMakeLists.txt").contains("skerry_add_service(" + name + " EDITION 2027 ");
-  };
-  EXPECT_TRUE(gets_edition("a", "services: []\n"));
-  std::ofstream(root_ / "CMakeLists.txt") << "find_package(skerry)\n# EDITION 2027\n";
-  EXPECT_FALSE(gets_edition("b", "services: []\n"));
-  EXPECT_TRUE(gets_edition("c", "edition: 2027\nservices: []\n"));
-}
-
 TEST_F(AddCommand, takes_nothing_that_is_in_use) {
   expect_refusal({.name = "../a"}, "invalid name");
   expect_refusal({.name = "a", .kind = "service"}, "--kind");

@@ -46,11 +46,11 @@ TEST(NewCommand, pins_the_version_and_the_repository) {
   EXPECT_TRUE(build.contains(R"(set(SKERRY_GIT_TAG "v1")"));
 }
 
-TEST(NewCommand, the_edition_is_the_only_safety_switch) {
+TEST(NewCommand, a_project_needs_no_safety_switch) {
   const disk::TemporaryDirectory parent;
   ASSERT_TRUE(create_project({.name = "a"}, parent.path()));
   const std::string project = text_of(parent.path("a/skerry.yaml"));
-  EXPECT_TRUE(project.contains("\nedition: 2027\n"));
+  EXPECT_TRUE(project.contains("\nservices:"));
   for (const char* setting : {"defaults", "trusted_headers", "telemetry", "kubernetes", "SKERRY_"}) {
     EXPECT_FALSE(project.contains(setting)) << setting;
   }

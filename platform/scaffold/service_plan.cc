@@ -64,8 +64,7 @@ Placeholders placeholders_of(const std::string& name, bool is_at_root) {
 
 }  // namespace
 
-Result<ServicePlan> plan_service(const std::string& name, const std::string& kind, ServicePlace place,
-                                 edition::Edition built_in) {
+Result<ServicePlan> plan_service(const std::string& name, const std::string& kind, ServicePlace place) {
   if (Result<> named = check_name(name); !named) return fail(std::move(named));
   if (kind != "http" && kind != "grpc" && kind != "events") {
     return fail(Error::invalid_argument("--kind: expected http, grpc or events, got '{}'", kind));
@@ -98,12 +97,8 @@ Result<ServicePlan> plan_service(const std::string& name, const std::string& kin
       is_at_root
           ? "\n  MAIN src/main.cc SOURCES src/service.cc TESTS tests/service_test.cc SQL_TEST tests/sql_test.cc"
           : " DIRECTORY @SOURCES@\n  MAIN main.cc SOURCES service.cc TESTS service_test.cc SQL_TEST sql_test.cc");
-  const std::string edition_argument =
-      built_in == edition::Edition::kNone ? "" : fmt::format(" EDITION {}", edition::name_of(built_in));
-  plan.cmake_lines +=
-      fmt::format("skerry_add_service({}{}{}\n  DEPS {})\n", name, edition_argument, sources, dependency);
-  plan.cmake_lines +=
-      filled("skerry_add_simulation(SOURCES @TESTS@/simulation_test.cc DEPS @NAME@_lib") + edition_argument + ")\n";
+  plan.cmake_lines += fmt::format("skerry_add_service({}{}\n  DEPS {})\n", name, sources, dependency);
+  plan.cmake_lines += filled("skerry_add_simulation(SOURCES @TESTS@/simulation_test.cc DEPS @NAME@_lib)\n");
   return plan;
 }
 
@@ -117,10 +112,7 @@ Result<std::string> project_file_with(const std::string& text, const ServicePlan
   }
   const std::string build =
       "(test -f build/debug/build.ninja || cmake --preset debug) && cmake --build --preset debug --target " + plan.name;
-  std::vector<std::string> fields{"name: " + name, "program: build/debug/" + plan.name};
-  const bool has_edition = text.starts_with("edition:") || text.contains("\nedition:");
-  if (!has_edition) fields.emplace_back("env: {SKERRY_REQUIRE_CONFIG: true, SKERRY_SHED_LOAD: 100ms}");
-  fields.push_back("build: " + build);
+  std::vector<std::string> fields{"name: " + name, "program: build/debug/" + plan.name, "build: " + build};
   return append_to_yaml(*edited, {.path = {"services"}, .fields = std::move(fields)});
 }
 

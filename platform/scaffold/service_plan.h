@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "platform/scaffold/file_changes.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::scaffold {
 
@@ -28,9 +27,8 @@ struct ServicePlan {
   std::string typescript_call = {};
 };
 
-/// INVALID_ARGUMENT for a name or a kind that is not allowed. `built_in` is the service's EDITION in CMake.
-Result<ServicePlan> plan_service(const std::string& name, const std::string& kind, ServicePlace place,
-                                 edition::Edition built_in = edition::kLatest);
+/// INVALID_ARGUMENT for a name or a kind that is not allowed.
+Result<ServicePlan> plan_service(const std::string& name, const std::string& kind, ServicePlace place);
 
 /// The text of a project file with the plan's routes and service. Fails like append_to_yaml().
 Result<std::string> project_file_with(const std::string& text, const ServicePlan& plan);

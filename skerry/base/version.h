@@ -7,6 +7,6 @@
 
 namespace skerry {
 
-inline constexpr std::string_view kVersion = "0.3.0";
+inline constexpr std::string_view kVersion = "0.4.0";
 
 }  // namespace skerry

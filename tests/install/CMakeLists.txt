@@ -1,5 +1,5 @@
 add_test(NAME install.version_test.py COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/version_test.py
-  ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER} ${PROJECT_VERSION})
+  ${PROJECT_BINARY_DIR} ${PROJECT_VERSION})
 
 # A sanitized library can only be linked into a sanitized program, which the project outside is not.
 if(NOT SKERRY_SANITIZE)

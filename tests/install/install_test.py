@@ -16,7 +16,6 @@ import cheap_builds
 BUILD, COMPILER = sys.argv[1:3]
 CONSUMER = Path(__file__).resolve().parent / "consumer"
 ROOT = CONSUMER.parents[2]
-FORWARDING_HEADERS = {"skerry/grpc/services/health.h", "skerry/grpc/services/reflection.h"}
 MESSAGES, SERVICES = [".pb.h"], [".pb.h", ".skerry.h"]
 # The import root, the .proto files, and the headers that are generated from each.
 GENERATED_HEADERS = [
@@ -62,9 +61,9 @@ class InstallTest(unittest.TestCase):
         with self.assertRaisesRegex(AssertionError, "consumer.GreetRequest.name was removed"):
             run("cmake", "--build", build, "--target", "greeter_proto")
 
-    def test_installs_exactly_the_public_internal_forwarding_and_generated_headers(self) -> None:
+    def test_installs_exactly_the_public_internal_and_generated_headers(self) -> None:
         sources = {*ROOT.glob("skerry/*/*.h"), *ROOT.glob("skerry/*/internal/*.h")}
-        allowed = {path.relative_to(ROOT).as_posix() for path in sources} | FORWARDING_HEADERS
+        allowed = {path.relative_to(ROOT).as_posix() for path in sources}
         for root, pattern, suffixes in GENERATED_HEADERS:
             allowed |= {proto.relative_to(root).with_suffix(suffix).as_posix()
                         for proto in root.glob(pattern) for suffix in suffixes}

@@ -2,7 +2,6 @@
 """What `skerry new` and `skerry add` write builds against the installed package, passes its test and answers."""
 
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -220,16 +219,6 @@ class NewTest(Projects):
         for output in ("Generating C++", "no work to do"):
             self.assertIn(output, self.command(project / "build/debug", "ninja", "generated/spaced_api/api.pb.h"))
 
-    @long_form
-    def test_a_project_of_the_first_release_takes_a_service(self) -> None:
-        project = self.folder / "released"
-        shutil.copytree(Path(__file__).resolve().parents[1] / "compat/13b4c32/new/my-http", project)
-        self.assertIn("SKERRY_GIT_TAG", self.command(project / "src", "skerry", "add", "second"))
-        self.command(project, "skerry", "check")
-        self.command(project, *CONFIGURE_CACHED)
-        self.command(project, "cmake", "--build", "--preset", "debug", "--parallel", "1", "--target", "second_test")
-        self.assertIn("100% tests passed", self.command(project, "ctest", "--preset", "debug", "-R", "second_test"))
-
     @unittest.skipUnless("clang" in COMPILER, "needs clang")  # tidy: allow(skip) GCC gets no precompiled header
     def test_services_share_one_precompiled_header_that_tools_do_not_see(self) -> None:
         self.command(self.folder, "skerry", "new", "one")
@@ -260,10 +249,8 @@ class NewTest(Projects):
         with self.assertRaisesRegex(AssertionError, f"(?s){dangles} 'person'.*{dangles} 'other'"):
             self.command(project, "ctest", "--preset", "debug", "-R", "lifetimes")
 
-    def test_the_edition_is_linked_and_stops_the_build_at_everyday_mistakes(self) -> None:
+    def test_the_build_stops_at_everyday_mistakes(self) -> None:
         project = self.folder / "my-http"
-        for program in ("my-http", "my-http_test", "system_simulation"):
-            self.assertIn(" R skerry_built_edition\n", self.command(project / "build/debug", "nm", "-g", program))
         source = project / "src/service.cc"
         self.addCleanup(source.write_text, source.read_text())
         source.write_text(source.read_text() + MISTAKES)

@@ -9,7 +9,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-BUILD, COMPILER, VERSION = sys.argv[1:4]
+BUILD, VERSION = sys.argv[1:3]
 ROOT = Path(__file__).resolve().parents[2]
 
 
@@ -21,37 +21,26 @@ def run(*command: str | Path) -> str:
 
 
 class PackageVersionTest(unittest.TestCase):
-    """The version file is the real one. The package's target is an empty one, so that nothing has to be built."""
+    """The version file is the real one. The package is an empty one, so that nothing has to be built."""
 
     def setUp(self) -> None:
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.package = self.folder / "package"
         self.package.mkdir()
         shutil.copy(Path(BUILD, "package/skerryConfigVersion.cmake"), self.package)
-        (self.package / "skerryConfig.cmake").write_text('message("found Skerry ${skerry_VERSION}")\n'
-                                                         "add_library(skerry::service INTERFACE IMPORTED)\n")
+        (self.package / "skerryConfig.cmake").write_text('message("found Skerry ${skerry_VERSION}")\n')
 
     def configure(self, listing: str) -> str:
         (self.folder / "CMakeLists.txt").write_text(listing)
-        return run("cmake", "-S", self.folder, "-B", self.folder / "output", "-GNinja", "-DBUILD_TESTING=OFF",
-                   f"-DCMAKE_CXX_COMPILER={COMPILER}", f"-Dskerry_DIR={self.package}",
-                   "-DFETCHCONTENT_FULLY_DISCONNECTED=ON")
+        return run("cmake", "-S", self.folder, "-B", self.folder / "output", "-GNinja", f"-Dskerry_DIR={self.package}")
 
     def test_the_recipes_name_this_version(self) -> None:
         self.assertIn(f"  version: {VERSION}\n", (ROOT / "packaging/conda/recipe.yaml").read_text())
         self.assertIn(f'"version": "{VERSION}"', (ROOT / "packaging/vcpkg/skerry/vcpkg.json").read_text())
 
-    def test_a_project_of_the_released_skerry_new_finds_it_without_fetching(self) -> None:
-        listing = (ROOT / "tests/compat/13b4c32/new/my-http/CMakeLists.txt").read_text()
-        (self.folder / "src").mkdir()
-        for name in ("main.cc", "service.cc"):
-            (self.folder / "src" / name).touch()
-        self.assertIn(f"found Skerry {VERSION}", self.configure(listing))
-
     def test_it_accepts_earlier_versions_and_refuses_later_ones(self) -> None:
-        for request, is_found in (("0.1", True), ("0.1.0 EXACT", True), (f"{VERSION} EXACT", True), ("0.1...99", True),
-                                  ("0.2", True), ("0.2.0", True), ("0.2.0 EXACT", True), ("0.2.1 EXACT", False),
-                                  ("0.1.1 EXACT", False), ("0.1.0...<0.2", False), ("99", False)):
+        for request, is_found in (("0.1", True), ("0.3.0", True), (f"{VERSION} EXACT", True), ("0.1...99", True),
+                                  ("0.3.0 EXACT", False), ("0.1.0...<0.2", False), ("99", False)):
             output = self.configure("cmake_minimum_required(VERSION 3.25)\nproject(demo NONE)\n"
                                     f"find_package(skerry {request} CONFIG QUIET NO_DEFAULT_PATH)\n")
             self.assertEqual("found Skerry" in output, is_found, request)

@@ -15,8 +15,6 @@ MEMBER_DEFINITION = re.compile(r"(?:\S[^(=]*?[ *&])??((?:[A-Z]\w*::)+)(?:~?\w+|o
 
 def reason_against(file: File, target: File) -> str | None:
     """Why `file` must not include `target`, or None."""
-    if target.is_forwarding_header:
-        return "this header only forwards for compatibility; include the header that it names"
     if target.visibility in (None, "public"):
         return None
     if target.visibility == "testing":

@@ -36,9 +36,6 @@ class VisibilityTest(unittest.TestCase):
         ]:
             self.assertIn(reason, " ".join(include_problems(source, target)), f"{source} > {target}")
 
-    def test_rejects_an_include_of_a_forwarding_header(self) -> None:
-        self.assertEqual(len(include_problems("skerry/http/a.cc", "skerry/http/b.h", "//\n// Forwarding header")), 1)
-
     def test_rejects_internal_headers_and_test_support_in_the_public_folder(self) -> None:
         tree = Tree({"skerry/http/a.h": "// Internal to http/.\n#pragma once\n", "skerry/http/b_test_util.h": "",
                      "skerry/http/latest.h": "", "skerry/http/testing/fake_server.h": "",

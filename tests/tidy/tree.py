@@ -56,11 +56,6 @@ class File:
             return "public"
         return parts[2] if parts[2] in ("internal", "testing") else "private"
 
-    @property
-    def is_forwarding_header(self) -> bool:
-        """Whether this header only keeps a released include path working."""
-        return self.path.endswith(".h") and "\n// Forwarding header" in self.text
-
     @cached_property
     def lines(self):
         return self.text.splitlines()

@@ -1,7 +1,6 @@
 # Sends a service's traces to Jaeger instead of the built-in collector:
 #   JAEGER_OTLP=http://127.0.0.1:4317 skerry dev examples/observability/jaeger/skerry.yaml --ports auto
 # Outside `skerry dev`, set the same variable in the service's environment.
-edition: 2027
 gateway:
   routes:
     - {path_prefix: /hello, service: hello}

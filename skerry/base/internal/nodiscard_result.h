@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Makes the compiler report a dropped Result. An alias cannot be [[nodiscard]], and libstdc++ up to release 15 does not
-// mark std::expected. skerry_add_service puts this header before each source, and links the instantiation.
+// mark std::expected. skerry_add_checks() puts this header before each source, and links the instantiation.
 #pragma once
 
 #include <version>
