@@ -16,7 +16,7 @@ Look up a command of `skerry`, or a flag of a service. This is what each prints 
 """
 CTL = """# Commands of `skerry ctl`
 
-Look up the arguments of a command here. [Operating from the terminal](../operate/ctl.md) says which command does what.
+Look up the arguments of a command here. [On call](../operate/on-call.md) shows the usual ones at work.
 """
 HELP_FLAG = re.compile(r"^  -h,--help .*\n", re.MULTILINE)
 # With the further lines of its description.

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """The reference of the project file's keys, from the output of `skerry schema`.
 
-A key that its guide does not mention is an error, so the reference never leads to a page without an explanation.
+A key's description is its documentation, so a key without one is an error.
 """
 
 import json
-import re
 from collections import deque
 from collections.abc import Iterator
 from typing import Any
@@ -15,36 +14,26 @@ from tree import Tree
 Schema = dict[str, Any]
 HEAD = """# Index of keys
 
-Look up the type and the default of a key of `skerry.yaml`, and the page that explains it. `[]` stands for an item of a
-list, and `NAME` for a name that you choose. [The project file](project-file.md#durations-and-sizes) says how to write
-durations and sizes. The keys below `gateway` have [a reference of their own](../operate/gateway/reference.md).
+Look up the type, the default and the meaning of a key of `skerry.yaml`. `[]` stands for an item of a list, and `NAME`
+for a name that you choose. [The project file](project-file.md) says how to write durations and sizes. The keys below
+`gateway` have [a reference of their own](gateway-keys.md).
 """
 PROJECT_FILE = "reference/project-file.md"
 # The guide of each mapping, and of those below it.
 GUIDES = {
     "": PROJECT_FILE,
     "backup": "operate/backups.md",
-    "backup.restic": "operate/backups-restic.md",
     "kubernetes": "operate/kubernetes.md",
-    "platform": PROJECT_FILE,
     "platform.broker": "operate/kafka.md",
-    "platform.mtls": "operate/mtls.md",
-    "policies[]": "operate/mtls.md",
-    "service_defaults": PROJECT_FILE,
-    "services[]": PROJECT_FILE,
+    "platform.mtls": "operate/security.md",
+    "policies[]": "operate/security.md",
     "services[].check": "operate/dev.md",
     "services[].scale": "build/serverless.md",
     "services[].sidecar": "build/sidecar.md",
-    "services[].slo": "operate/observability/alerts.md",
-    "telemetry": PROJECT_FILE,
-    "telemetry.alerts.problems": "operate/observability/problems.md",
-    "telemetry.alerts": "operate/observability/alerts.md",
-    "telemetry.analysis": "operate/observability/analysis.md",
-    "telemetry.logs": "operate/observability/logs.md",
-    "telemetry.metrics": "operate/observability/metrics.md",
-    "telemetry.profiles": "operate/observability/profiles.md",
-    "telemetry.queries": "operate/observability/queries.md",
-    "telemetry.traces": "operate/observability/traces.md",
+    "services[].slo": "operate/alerts.md",
+    "telemetry": "operate/observability.md",
+    "telemetry.alerts": "operate/alerts.md",
+    "telemetry.profiles": "operate/diagnostics.md",
     "triggers[]": "build/serverless.md",
 }
 
@@ -89,9 +78,8 @@ def page(schema: Schema, tree: Tree) -> str:
                     meaning += f" The keys are those of `{places[name]}`."
                 break
             lines.append(f"| `{key}` | {value['title']} | {default_of(key, mapping)} | {meaning} |")
-            # A sidecar's keys are explained as flags, with hyphens.
-            if not re.search(rf"\b{key.replace('_', '[_-]')}\b", guide.text):
-                unexplained.append(f"{guide.path} does not explain {path}.{key}")
+            if not value["description"]:
+                unexplained.append(f"{path}.{key} has no description")
         sections[path] = "\n".join(lines) + "\n"
     if unexplained:
         raise SystemExit("\n".join(unexplained))

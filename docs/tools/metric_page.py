@@ -20,9 +20,9 @@ $ skerry ctl query 'sum by (job) (rate(http_server_request_duration_seconds_coun
 Each process serves its metrics at `/metrics` on its admin port, and has only those of the parts that it uses. A
 histogram has the series `NAME_bucket`, `NAME_sum` and `NAME_count`.
 
-The collector adds series of its own: `up` and `scrape_*` for [each scrape](../operate/observability/metrics.md), and
+The collector adds series of its own: `up` and `scrape_*` for [each scrape](../operate/observability.md), and
 `traces_spanmetrics_*`, `traces_service_graph_*` and `skerry_anomaly_score`
-[from traces](../operate/observability/analysis.md).
+[from traces](../operate/observability.md).
 """
 # By the folder that registers the metric. Any other folder is listed under its own name.
 TITLES = {

@@ -39,20 +39,20 @@ class SharedOptionTest(unittest.TestCase):
 
 
 class KeyTest(unittest.TestCase):
-    def page(self, guide: str) -> str:
-        item = {"properties": {"for": {"title": "duration", "description": "A.", "default": "1s", "anyOf": []}}}
+    def page(self, description: str) -> str:
+        item = {"properties": {"for": {"title": "duration", "description": description, "default": "1s", "anyOf": []}}}
         items = {"title": "list", "description": "B.", "anyOf": [{"items": {"anyOf": [{"$ref": "#/definitions/i"}]}}]}
         with mock.patch.object(key_page, "GUIDES", {"": "a.md"}):
             return key_page.page({"properties": {"items": items}, "definitions": {"i": item}},
-                                 Tree({"docs/a.md": guide}))
+                                 Tree({"docs/a.md": "# A"}))
 
     def test_nested_keys_are_listed(self) -> None:
-        section = self.page("# A\n`items`, `for`").partition("## `items[]`")[2]
+        section = self.page("A.").partition("## `items[]`")[2]
         self.assertIn("| `for` | duration | `1s` | A. |", section)
 
-    def test_a_key_that_its_guide_lacks_is_an_error(self) -> None:
-        with self.assertRaisesRegex(SystemExit, r"does not explain items\[\].for"):
-            self.page("# A\n`items`")
+    def test_a_key_without_a_description_is_an_error(self) -> None:
+        with self.assertRaisesRegex(SystemExit, r"items\[\].for has no description"):
+            self.page("")
 
 
 class PageTest(unittest.TestCase):

@@ -9,6 +9,10 @@ from listing import normal
 from tree import Problem, Tree
 
 MAX_ARCHITECTURE_LINES = 300
+MAX_GUIDE_WORDS = 60_000
+MAX_REFERENCE_WORDS = 20_000
+GENERATED_PAGES = tuple(f"docs/reference/{name}.md"
+                        for name in ("commands", "ctl-commands", "gateway-keys", "keys", "metrics"))
 SOURCE = re.compile(r"<!-- source: (\S+) -->")
 SERVER_LIMITS = re.compile(
     r"struct (?:ServerOptions|Http1Limits|Http2Options|WebSocketLimits|MultipartLimits) \{(.*?)\n\};", re.DOTALL)
@@ -132,18 +136,27 @@ def check_samples_outlive_set_up(tree: Tree) -> Iterator[Problem]:
                               "this lambda outlives the function that sets it up: name its captures instead of [&]")
 
 
-def check_limits_are_documented(tree):
-    """Each number in the options of an HTTP server stands in the guide, by its name."""
-    guide = tree.files.get("docs/build/http.md")
+def check_limits_are_documented(tree: Tree) -> Iterator[Problem]:
+    """Each number in the options of an HTTP server has a comment, from which the library's reference is made."""
     for file in tree.ending(".h"):
         if not file.path.startswith("skerry/http/"):
             continue
         for options in SERVER_LIMITS.finditer(file.code):
             for member in MEMBER.finditer(options.group(1)):
-                if guide is None or f"`{member.group(1)}`" not in guide.text:
-                    line = file.code.count("\n", 0, options.start(1) + member.start(1)) + 1
-                    yield Problem(file.path, line,
-                                  f"{member.group(1)} is missing among the limits in docs/build/http.md")
+                line = file.code.count("\n", 0, options.start(1) + member.start(1)) + 1
+                if "//" not in file.lines[line - 1] and not file.lines[line - 2].lstrip().startswith("///"):
+                    yield Problem(file.path, line, f"{member.group(1)} needs a comment that explains it")
+
+
+def check_manual_size(tree: Tree) -> Iterator[Problem]:
+    """The manual stays short enough to be read. Generated pages and decision records do not count."""
+    words = {"docs": 0, "docs/reference": 0}
+    for file in tree.ending(".md"):
+        if file.path.startswith("docs/") and not file.path.startswith(("docs/adr/", *GENERATED_PAGES)):
+            words["docs/reference" if file.path.startswith("docs/reference/") else "docs"] += len(file.text.split())
+    for folder, limit in (("docs", MAX_GUIDE_WORDS), ("docs/reference", MAX_REFERENCE_WORDS)):
+        if words[folder] > limit:
+            yield Problem("docs/README.md", 1, f"the pages in {folder} have {words[folder]} words, at most {limit}")
 
 
 def contains(lines, part):

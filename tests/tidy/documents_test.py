@@ -89,14 +89,18 @@ class LimitsTest(unittest.TestCase):
     OPTIONS = ("struct ServerOptions {\n  std::shared_ptr<Tls> tls;\n  /// Of one request.\n"
                "  std::uint64_t max_body_bytes = 1;\n  std::chrono::milliseconds idle_timeout{1};\n};\n")
 
-    def check(self, guide):
-        return problems(documents.check_limits_are_documented,
-                        {"skerry/http/a.h": self.OPTIONS, "docs/build/http.md": guide})
+    def test_a_limit_without_a_comment_is_found(self):
+        self.assertEqual(problems(documents.check_limits_are_documented, {"skerry/http/a.h": self.OPTIONS}),
+                         ["skerry/http/a.h:5: idle_timeout needs a comment that explains it"])
 
-    def test_a_limit_that_the_guide_does_not_name_is_found(self):
-        self.assertEqual(self.check("`max_body_bytes`, `idle_timeout`\n"), [])
-        self.assertEqual(self.check("`max_body_bytes`\n"),
-                         ["skerry/http/a.h:5: idle_timeout is missing among the limits in docs/build/http.md"])
+
+class SizeTest(unittest.TestCase):
+    def test_guides_and_the_written_reference_each_have_a_limit(self):
+        files = {"docs/a.md": "a " * 60_000, "docs/reference/b.md": "b " * 20_000, "docs/reference/keys.md": "c",
+                 "docs/adr/d.md": "d"}
+        self.assertEqual(problems(documents.check_manual_size, files), [])
+        for page in ("docs/build/e.md", "docs/reference/e.md"):
+            self.assertEqual(len(problems(documents.check_manual_size, files | {page: "e"})), 1, page)
 
 
 class SampleCapturesTest(unittest.TestCase):

@@ -27,7 +27,8 @@ CHECKS = {
     "unlisted_sources": [listing.check_unlisted_sources, listing.check_no_globs],
     "documents": [documents.check_titles, documents.check_links, documents.check_code_is_compiled,
                   documents.check_limits_are_documented, documents.check_translation,
-                  documents.check_samples_outlive_set_up, documents.check_mentioned_pages],
+                  documents.check_samples_outlive_set_up, documents.check_mentioned_pages,
+                  documents.check_manual_size],
 }
 
 
