@@ -23,16 +23,11 @@
 #include "skerry/async/sync.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/internal/value_panic.h"
 
 namespace skerry {
 namespace {
-
-unsigned default_worker_count() {
-  return edition::has("runtime.cpu_quota") ? internal::usable_processors() : internal::allowed_processors();
-}
 
 // Adds the current task to the report of a failed check.
 void describe_running_task() {
@@ -46,7 +41,7 @@ void describe_running_task() {
 
 Runtime::Runtime(RuntimeOptions options) : options_(std::move(options)) {
   internal::BiasedLock::prepare();
-  worker_count_ = options_.workers != 0 ? options_.workers : default_worker_count();
+  worker_count_ = options_.workers != 0 ? options_.workers : internal::usable_processors();
   const auto add_workers = [this](std::size_t count) {
     for (std::size_t i = 0; i < count; ++i) workers_.push_back(std::make_unique<Worker>(*this, workers_.size()));
     return std::span(workers_).last(count);

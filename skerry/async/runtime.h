@@ -48,7 +48,8 @@ enum class OnDeadlock {
 inline constexpr std::chrono::milliseconds kStallThreshold{50};
 
 struct RuntimeOptions {
-  /// The number of threads that run tasks; 0 means one per available CPU, in edition 2027 within the cgroup's quota.
+  /// The number of threads that run tasks; 0 means one per available CPU, within the cgroup's quota. Workers and
+  /// pools inherit the main thread's affinity, so leave OMP_PROC_BIND unset.
   unsigned workers = 0;
   /// The maximum number of threads for blocking(f). They start on demand and exit when idle.
   std::size_t max_blocking_threads = 32;
@@ -57,7 +58,9 @@ struct RuntimeOptions {
   /// How long run() waits for cancelled detached tasks at shutdown before it aborts with a report.
   std::chrono::milliseconds stop_limit{10'000};
   /// A task that holds its worker for longer than this, delaying the other tasks there, is counted and reported with
-  /// its stack. 0 disables the check, which saves a thread. Services use kStallThreshold.
+  /// its stack. 0 disables the check, which saves a thread. Services use kStallThreshold. The check interrupts the
+  /// worker with SIGURG, which ends a poll() or usleep() early. Time without a processor is no stall; it is reported
+  /// without a stack, from a second on and at most once a minute. Without /proc, all elapsed time counts.
   std::chrono::milliseconds stall_threshold{0};
   OnDeadlock on_deadlock = OnDeadlock::kReportInDebug;
   /// Receives human-readable reports of stalls, deadlocks and errors in detached tasks. May be called on any thread. If
@@ -66,12 +69,17 @@ struct RuntimeOptions {
   /// Set only by skerry/sim. The runtime then has no threads or file descriptors: the simulation drives its workers,
   /// and connections use this network.
   net::Network* simulated_network = nullptr;
-  /// Adds a worker that runs only Skerry's own leases, heartbeats and probes. A Service sets it in edition 2027.
+  /// Adds a worker that runs only Skerry's own leases, heartbeats and probes. A Service sets it. A lease in the
+  /// database still needs a connection, so do not compute inside a transaction.
   bool control_worker = false;
-  /// Adds a spare worker for each worker, if there are several. A Service sets it in edition 2027, and runs the
-  /// handlers that compute for long on them (docs/build/existing-code.md).
+  /// Adds a spare worker for each worker, if there are several. A Service sets it, and runs the handlers that
+  /// compute for long on them (docs/build/existing-code.md): the requests of a route or gRPC method that holds
+  /// its worker for more than 0.2 ms at a time, on average. The first 10 ms of a route's work, or its whole first
+  /// request, still run on an ordinary worker, and a request stays on the worker where it began. The wait for a spare
+  /// worker counts for deadlines and for load shedding. A stream takes turns with other requests at each message.
   bool spare_workers = false;
-  /// With a control worker, a Service fails its probes while a task has held a worker for this long. 0 disables that.
+  /// With a control worker, a Service fails its probes while a task has held a worker for this long, or all spare
+  /// workers are held. It then gets no calls, but keeps its locks until it is killed. 0 disables that.
   std::chrono::milliseconds hang_timeout{30'000};
 };
 

@@ -23,14 +23,14 @@ std::optional<unsigned> quota_of_group(const std::filesystem::path& group) {
   return static_cast<unsigned>(std::min<double>(std::ceil(quota / period), CPU_SETSIZE));
 }
 
-}  // namespace
-
 unsigned allowed_processors() {
   cpu_set_t set;
   CPU_ZERO(&set);
   if (::sched_getaffinity(0, sizeof set, &set) != 0) return 1;
   return static_cast<unsigned>(std::max(CPU_COUNT(&set), 1));
 }
+
+}  // namespace
 
 std::optional<unsigned> processor_quota(const std::filesystem::path& root) {
   std::optional<unsigned> smallest;

@@ -8,14 +8,11 @@
 
 namespace skerry::internal {
 
-/// The processors that the calling thread may run on.
-unsigned allowed_processors();
-
 /// The smallest CPU quota of the process's cgroup and those above it, in processors, rounded up. Reads both versions of
 /// cgroups, from the files below `root`.
 std::optional<unsigned> processor_quota(const std::filesystem::path& root = "/");
 
-/// The smaller of the two.
+/// The processors that the calling thread may run on, or the quota if that is smaller.
 unsigned usable_processors();
 
 }  // namespace skerry::internal
