@@ -24,7 +24,7 @@ TEST(Catching, turns_an_exception_into_an_error_with_a_fitting_code) {
   EXPECT_EQ(catching("size", [] { return std::filesystem::file_size("/no/such/file"); }).error().code(),
             Code::kNotFound);
   EXPECT_EQ(catching("grow", [] { throw std::bad_alloc(); }).error().code(), Code::kResourceExhausted);
-  EXPECT_EQ(catching("old", [] { throw 7; }).error().message(), "old: unknown exception");
+  EXPECT_EQ(catching("old", [] { throw 7; }).error().message(), "old: exception of type int");
 }
 
 TEST(Catching, does_not_hide_a_panic) {

@@ -20,7 +20,7 @@ class Panic : public std::runtime_error {
 /// Throws Panic(message).
 [[noreturn]] void panic(const std::string& message);
 
-/// Returns what() of a std::exception, otherwise "unknown exception". `caught` must not be null.
+/// Returns what() of a std::exception, otherwise the type of the exception. `caught` must not be null.
 std::string panic_message(const std::exception_ptr& caught);
 
 /// Describes the origin of a panic that was just caught, one item per line: the task and where it was spawned, the
