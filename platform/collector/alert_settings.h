@@ -71,7 +71,7 @@ struct GeneratedRuleSettings {
   std::size_t min_bad_requests = 5;
   std::vector<BurnRateWindow> windows = default_burn_rate_windows();
   /// Whether there are alerts for the platform's own troubles, such as dropped samples and expiring certificates.
-  bool platform = false;
+  bool platform = true;
   /// How long an event may wait in an outbox.
   std::chrono::milliseconds max_outbox_age = std::chrono::minutes(5);
 
@@ -80,7 +80,7 @@ struct GeneratedRuleSettings {
 
 /// Whether and when the problems of the dashboard's first page are sent.
 struct ProblemSettings {
-  bool enabled = false;
+  bool enabled = true;
   std::chrono::milliseconds for_ = std::chrono::seconds(30);
   /// For a problem that nobody feels yet.
   std::chrono::milliseconds notice_for = std::chrono::minutes(10);

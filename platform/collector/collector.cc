@@ -64,7 +64,7 @@ std::vector<std::string> project_services(const TelemetrySettings& settings) {
 TraceStoreOptions trace_store_options(const CollectorOptions& options) {
   const TelemetrySettings& settings = options.settings;
   TraceStoreOptions store = options.store;
-  if (settings.min_free_space) store.min_free_bytes = settings.min_free_space->value;
+  store.min_free_bytes = settings.min_free_space.value;
   store.max_query_bytes = settings.queries.max_memory.value;
   for (const std::string& name : project_services(settings)) store.services.try_emplace(name);
   return settings.traces.applied_to(std::move(store));
@@ -72,7 +72,7 @@ TraceStoreOptions trace_store_options(const CollectorOptions& options) {
 
 LogsSettings log_store_settings(const TelemetrySettings& settings) {
   LogsSettings logs = settings.logs;
-  logs.min_free_space = settings.min_free_space.value_or(ByteSize());
+  logs.min_free_space = settings.min_free_space;
   logs.evict_when_full = settings.evict_when_full;
   for (const std::string& name : project_services(settings))
     logs.services.try_emplace(name, ServiceLogsLimits{logs.quota});
@@ -116,7 +116,7 @@ Task<> Collector::open_parts() {
   add_log_summary_routes(query_routes_, parts_->logs->searcher());
   background_->add("log store", [this] { return parts_->logs->run(); });
 
-  const SeriesStoreOptions limits{.min_free_bytes = options_.settings.min_free_space.value_or(ByteSize()).value,
+  const SeriesStoreOptions limits{.min_free_bytes = options_.settings.min_free_space.value,
                                   .evict_when_full = options_.settings.evict_when_full,
                                   .max_query_bytes = options_.settings.queries.max_memory.value};
   parts_->metrics = co_await MetricsService::open(options_.data / "metrics", options_.settings.metrics, limits);
@@ -286,8 +286,8 @@ void Collector::register_disk_metrics(telemetry::Metrics& metrics) {
   metrics_.push_back(metrics.gauge_callback(
       "skerry_collector_disk_free_bytes", "Free space on the disk of the data directory, in bytes", {},
       [this] { return static_cast<double>(parts_->metrics->store().statistics().free_bytes); }));
-  const std::uint64_t floor = std::max(trace_store_options(options_).min_free_bytes,
-                                       options_.settings.min_free_space.value_or(ByteSize()).value);
+  const std::uint64_t floor =
+      std::max(trace_store_options(options_).min_free_bytes, options_.settings.min_free_space.value);
   metrics_.push_back(metrics.gauge_callback("skerry_collector_min_free_bytes",
                                             "The free space below which a store stops growing, in bytes", {},
                                             [floor] { return static_cast<double>(floor); }));

@@ -27,8 +27,8 @@ struct TelemetrySettings {
   ProfilesSettings profiles = {};
   AnalysisSettings analysis = {};
   AlertSettings alerts = {};
-  /// While the disk has less free space, no store grows. If it is unset, only the trace store has such a floor.
-  std::optional<ByteSize> min_free_space = {};
+  /// While the disk has less free space, no store grows.
+  ByteSize min_free_space{512 * 1024 * 1024};
   /// Whether old metrics and logs make way for new ones that would be refused, as traces always do.
   bool evict_when_full = false;
   /// The OTLP exports that are decoded and stored at once. Further ones are told to retry.

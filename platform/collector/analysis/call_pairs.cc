@@ -37,7 +37,7 @@ void CallPairs::add_client(const std::string& service, const OtlpSpan& span, con
   Waiting& waiting = waiting_[key];
   waiting.client = {service, measured};
   waiting.is_message = span.kind() == OtlpSpan::SPAN_KIND_PRODUCER;
-  if (!waiting.is_message) waiting.peer = names_local_ports_ ? peer.distinct_name() : peer.name;
+  if (!waiting.is_message) waiting.peer = peer.distinct_name();
   pair_up(key, waiting, now);
 }
 

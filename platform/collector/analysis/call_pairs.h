@@ -18,7 +18,6 @@
 
 #include "platform/collector/metrics/series_storage.h"
 #include "platform/collector/traces/store/stored_span.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::collector {
 
@@ -81,7 +80,6 @@ class CallPairs {
   void drop_oldest(bool timed_out);
 
   const std::function<void(const GraphCall&)> on_call_;
-  const bool names_local_ports_ = edition::has("telemetry.local_peer_ports");
   std::unordered_map<std::uint64_t, Waiting> waiting_;
   /// One for each span that had to wait, oldest first.
   std::deque<Deadline> deadlines_;

@@ -25,7 +25,7 @@ Task<std::unique_ptr<ProfilesPart>> ProfilesPart::open(std::filesystem::path dir
                        .service_quota_bytes = own.quota.value,
                        .total_quota_bytes = own.total_quota.value,
                        .max_services = own.max_services,
-                       .min_free_bytes = settings->min_free_space.value_or(ByteSize()).value,
+                       .min_free_bytes = settings->min_free_space.value,
                        .evict_when_full = settings->evict_when_full};
   for (const std::string& name : kept_services) limits.services.try_emplace(name);
   auto part = std::make_unique<ProfilesPart>();

@@ -5,8 +5,6 @@
 #include <set>
 #include <vector>
 
-#include "skerry/base/internal/edition.h"
-
 namespace skerry::platform::collector {
 namespace {
 
@@ -168,7 +166,7 @@ bool StorageRule::make_room_after(const FailedWrite& write, const StoredServices
   has_stopped_evicting_ = evictions_.files >= kMaxFutileEvictions;
   if (has_stopped_evicting_) return false;
   bytes_when_full_ = std::max(bytes_when_full_, bytes);
-  if (bytes <= bytes_when_full_ / 2 && edition::has("telemetry.bounded_eviction")) return false;
+  if (bytes <= bytes_when_full_ / 2) return false;
   StoredService* largest = largest_of(services, can_free_space);
   if (largest == nullptr || !remove_oldest_of(*largest, evicted_records_, IfStuck::kKeep)) return false;
   const std::uint64_t freed = bytes - std::min(bytes, total_bytes_of(services));

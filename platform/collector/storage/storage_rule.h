@@ -99,8 +99,8 @@ class StorageRule {
   /// Removes the oldest file of the largest service until all are within total_quota().
   Result<> keep_total_quota(const StoredServices& services);
   /// If the disk is full, removes the oldest file of the largest service. Returns whether to try the write again.
-  /// It stops while others hold the space that it has freed, and in the edition also at half of the size that the
-  /// store had on the full disk.
+  /// It stops while others hold the space that it has freed, and at half of the size that the store had on the full
+  /// disk.
   bool make_room_after(const FailedWrite& write, const StoredServices& services);
 
  private:

@@ -6,8 +6,6 @@
 #include <deque>
 #include <vector>
 
-#include "skerry/base/internal/edition.h"
-
 namespace skerry::platform::collector {
 namespace {
 
@@ -249,8 +247,7 @@ TEST_F(StorageRuleTest, goes_on_evicting_if_it_gets_a_part_of_the_space) {
   }
 }
 
-TEST_F(StorageRuleTest, in_the_edition_others_who_fill_the_disk_cannot_empty_the_store) {
-  const edition::Scoped edition;
+TEST_F(StorageRuleTest, others_who_fill_the_disk_cannot_empty_the_store) {
   StorageRule rule(limits_);
   ListedService& order = add("order", 8);
   for (int write = 0; write < 20; ++write) {

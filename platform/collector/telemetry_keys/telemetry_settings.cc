@@ -2,17 +2,10 @@
 #include "platform/collector/telemetry_settings.h"
 
 #include "platform/settings/fields.h"
-#include "platform/settings/project_edition.h"
 
 namespace skerry::platform::collector {
 
 void TelemetrySettings::declare(Fields& fields) {
-  use_edition_default("telemetry.min_free_space", min_free_space);
-  use_edition_default("telemetry.metrics.otlp.derive_instance", metrics.otlp.derive_instance);
-  use_edition_default("telemetry.metrics.otlp.zero_at_start", metrics.otlp.zero_at_start);
-  use_edition_default("telemetry.metrics.otlp.keep_clashing_attributes", metrics.otlp.keep_clashing_attributes);
-  use_edition_default("telemetry.alerts.generated_rules.platform", alerts.generated_rules.platform);
-  use_edition_default("telemetry.alerts.problems.enabled", alerts.problems.enabled);
   fields.add("metrics", metrics, "What the series store keeps, and what is scraped.");
   fields.add("queries", queries, "The limits of queries.");
   fields.add("logs", logs, "What the log store keeps, and where else the lines go.");

@@ -43,7 +43,7 @@ function List() {
             label="Incidents"
             rows={incidents}
             rowKey={({ id }) => id}
-            empty={sending ? "No problem has lasted long enough to be sent." : "Incidents are recorded once they are sent, which takes edition 2027 and a receiver under telemetry.alerts."}
+            empty={sending ? "No problem has lasted long enough to be sent." : "Incidents are recorded once they are sent, which takes a receiver under telemetry.alerts."}
             columns={[
               { title: "What happened", cell: ({ id, title }) => <a href={hashOf(["incidents", id])}>{title}</a> },
               { title: "Origin", cell: ({ origin }) => origin || null },

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "platform/collector/metrics/promql/literals.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/utf8.h"
 #include "skerry/telemetry/metrics.h"
 
@@ -382,14 +381,12 @@ class PlatformRules {
           "The oldest one has waited in the outbox for {{ $value | humanizeDuration }}. The service's log has the "
           "cause.");
     // While a group catches up, its oldest event gets younger.
-    if (edition::has("alerts.consumer_stuck")) {
-      alert("ConsumerStuck",
-            fmt::format("max by (job, service, group) ({0} > {1} and deriv({0}[{2}]) > 0)\n"
-                        "unless on (group) skerry_events_paused > 0",
-                        "skerry_events_oldest_unhandled_seconds", max_age.count(), range_),
-            "warning", "The consumer group {{ $labels.group }} of {{ $labels.job }} is not catching up",
-            "Its oldest event has waited for {{ $value | humanizeDuration }}. The service's log has the cause.");
-    }
+    alert("ConsumerStuck",
+          fmt::format("max by (job, service, group) ({0} > {1} and deriv({0}[{2}]) > 0)\n"
+                      "unless on (group) skerry_events_paused > 0",
+                      "skerry_events_oldest_unhandled_seconds", max_age.count(), range_),
+          "warning", "The consumer group {{ $labels.group }} of {{ $labels.job }} is not catching up",
+          "Its oldest event has waited for {{ $value | humanizeDuration }}. The service's log has the cause.");
     // The time of the scrape, because a short-lived certificate may have been renewed since.
     constexpr std::string_view kLeft =
         "tls_certificate_expiry_timestamp_seconds - timestamp(tls_certificate_expiry_timestamp_seconds)";

@@ -12,7 +12,6 @@
 
 #include "platform/collector/alerts/rules/rule_group.h"
 #include "platform/collector/metrics/promql/memory_storage.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {
@@ -55,7 +54,7 @@ class PlatformRulesTest : public ::testing::Test {
             {"tls_certificate_expiry_timestamp_seconds{file='a.crt'}", std::move(expiry)}};
   }
 
-  AlertSettings settings_{.generated_rules = {.platform = true}};
+  AlertSettings settings_;
   Names summaries_;
 };
 
@@ -95,10 +94,8 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
   EXPECT_TRUE(summaries_.contains("Alerts do not reach team"));
 }
 
-TEST_F(PlatformRulesTest, in_the_edition_a_late_consumer_is_stuck_unless_it_is_paused_or_catches_up) {
+TEST_F(PlatformRulesTest, a_late_consumer_is_stuck_unless_it_is_paused_or_catches_up) {
   const std::string oldest = "skerry_events_oldest_unhandled_seconds{group='payment'}";
-  EXPECT_EQ(fired({{oldest, growing}}), Names());
-  const edition::Scoped edition;
   EXPECT_EQ(fired({{oldest, growing}}), Names{"ConsumerStuck"});
   EXPECT_EQ(fired({{oldest, growing}, {"skerry_events_paused{group='payment'}", constant(1)}}), Names());
   EXPECT_EQ(fired({{oldest, [](double now) { return 86400 - 10 * now; }}}), Names());
@@ -134,8 +131,8 @@ TEST_F(PlatformRulesTest, a_healthy_platform_is_quiet) {
   }
 }
 
-TEST_F(PlatformRulesTest, without_the_setting_only_a_store_that_cannot_write_is_reported) {
-  settings_ = {};
+TEST_F(PlatformRulesTest, with_the_setting_off_only_a_store_that_cannot_write_is_reported) {
+  settings_.generated_rules.platform = false;
   EXPECT_EQ(generate_rules(settings_), "groups: []\n");
   settings_.services = {{"order"}};
   EXPECT_EQ(parse_rule_file(generate_rules(settings_)).value().size(), 2U);

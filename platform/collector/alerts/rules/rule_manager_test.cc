@@ -29,7 +29,7 @@ TEST(RuleManagerTest, a_jump_of_the_clock_does_not_end_an_alert) {
   sim::Simulation simulation({});
   sim::Host& host = simulation.add_host("collector", [&](sim::Host&) -> Task<> {
     storage.add({{"__name__", "skerry_rule_files_invalid"}}, {current_timestamp(), 1});
-    RuleManager rules({.generated_rules = {.down_for = 0s, .platform = true}}, storage, note);
+    RuleManager rules({.generated_rules = {.down_for = 0s}}, storage, note);
     co_await rules.load();
     co_await rules.run("http://collector");
   });
@@ -92,10 +92,7 @@ void run_beside_two_slow_groups(SlowStorage& storage, const std::atomic<int>& re
                          "{name: b, rules: [{record: b, expr: slow}]}, {name: c, rules: [{record: c, expr: quick}]}]";
   Runtime runtime({.workers = 1});
   EXPECT_TRUE(runtime.run([&]() -> Task<> {
-    const AlertSettings settings{.rule_files = {{file}},
-                                 .evaluation_interval = 20ms,
-                                 .generated_rules = {.platform = true},
-                                 .max_concurrent_groups = 2};
+    const AlertSettings settings{.rule_files = {{file}}, .evaluation_interval = 20ms, .max_concurrent_groups = 2};
     RuleManager rules(settings, storage, [](const std::vector<Alert>&) {});
     co_await rules.load();
     co_await race(rules.run("http://collector"), storage.expect_progress(&reads, after_slow_reads));

@@ -123,12 +123,12 @@ Result<std::string> json_pointer_of(std::string_view path) {
   return pointer;
 }
 
-bool extract_json(LineLabels& labels, std::span<const WantedField> wanted, ParserOptions options) {
+bool extract_json(LineLabels& labels, std::span<const WantedField> wanted) {
   if (labels.message().find_first_of("{[") == std::string::npos) return false;
   boost::system::error_code failed;
   boost::json::value parsed = boost::json::parse(labels.message(), failed);
   if (failed || (wanted.empty() && !parsed.is_object())) return false;
-  if (options.as_loki) restore_first_keys(parsed, labels.message());
+  restore_first_keys(parsed, labels.message());
   if (wanted.empty()) add_json_members(labels, parsed.get_object(), "");
   for (const WantedField& field : wanted) {
     if (const boost::json::value* found = parsed.find_pointer(field.source, failed)) {
@@ -148,7 +148,7 @@ bool extract_logfmt(LineLabels& labels, std::span<const WantedField> wanted, Par
     std::string value = has_value ? take_logfmt_value(rest, is_valid) : "";
     // Loki also ends a value at a tab or a line break.
     const std::string_view word = std::string_view(value).substr(0, value.find_first_of("\t\r\n"));
-    if (options.as_loki && is_bare && word.find_first_of("=\"") != std::string_view::npos) is_valid = false;
+    if (is_bare && word.find_first_of("=\"") != std::string_view::npos) is_valid = false;
     if (key.contains('"') || (has_value && key.empty())) is_valid = false;
     if (options.strict && !is_valid) break;
     for (const WantedField& field : wanted) {

@@ -28,10 +28,8 @@ struct WantedField {
 };
 
 struct ParserOptions {
-  /// Whether logfmt stops at a malformed pair.
+  /// Whether logfmt stops at a malformed pair, such as one with = or " in an unquoted value.
   bool strict = false;
-  /// Whether the first of two equal keys counts in JSON, and `strict` refuses = and " in an unquoted value.
-  bool as_loki = false;
 };
 
 /// A string without its quotes, nothing for null, and any other value as JSON.
@@ -40,7 +38,7 @@ std::string json_label_value(const boost::json::value& value);
 Result<std::string> json_pointer_of(std::string_view path);
 /// Without `wanted`, adds all members but arrays, and joins nested keys with underscores. Returns false if the message
 /// is not JSON, or without `wanted`, not an object.
-bool extract_json(LineLabels& labels, std::span<const WantedField> wanted = {}, ParserOptions options = {});
+bool extract_json(LineLabels& labels, std::span<const WantedField> wanted = {});
 /// Returns false if a pair is malformed.
 bool extract_logfmt(LineLabels& labels, std::span<const WantedField> wanted = {}, ParserOptions options = {});
 /// Adds the named groups of the first match.

@@ -13,7 +13,6 @@
 #include "platform/collector/templates/template_time.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
@@ -219,7 +218,6 @@ Result<LineTemplate> LineTemplate::parse(std::string_view text) {
   if (!tree) return fail(std::move(tree).error().annotate("invalid template"));
   LineTemplate parsed;
   parsed.tree_ = std::make_shared<const TemplateTree>(*std::move(tree));
-  parsed.keeps_level_spelling_ = edition::has("logql.parse_as_loki");
   return parsed;
 }
 
@@ -229,7 +227,7 @@ Result<std::string> LineTemplate::expand(const LogLine& line, const LineLabels& 
   for (const char* name : {"msg", "message"}) {
     if (std::string message = labels.get(name); !message.empty()) all.emplace(name, std::move(message));
   }
-  if (keeps_level_spelling_ && all.contains("level")) all["level"] = labels.written_level();
+  if (all.contains("level")) all["level"] = labels.written_level();
   std::vector<Label> sorted;
   for (auto& [name, value] : all) sorted.push_back({name, std::move(value)});
   return expand_template(*tree_, line_functions::kDialect, {map_value(Labels(std::move(sorted)))},

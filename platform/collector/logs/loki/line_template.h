@@ -29,7 +29,6 @@ class LineTemplate {
 
  private:
   std::shared_ptr<const TemplateTree> tree_;
-  bool keeps_level_spelling_ = false;
 };
 
 }  // namespace skerry::platform::collector

@@ -113,7 +113,7 @@ bool passes_line_filter(const LogStage& stage, const LogLine& line, const LineLa
 
 // The members of a printed line are labels already. Its message may be JSON in turn.
 void parse_json_line(const LogStage& stage, const LogLine& line, LineLabels& labels) {
-  const bool is_parsed = extract_json(labels, stage.fields, stage.parser);
+  const bool is_parsed = extract_json(labels, stage.fields);
   if (!labels.stands_for_json()) {
     if (!is_parsed) labels.set_error("JSONParserErr", "the line is not a JSON object");
     return;

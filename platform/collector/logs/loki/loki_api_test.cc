@@ -12,7 +12,6 @@
 #include "platform/collector/testing/log_lines.h"
 #include "skerry/async/runtime.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/http/server.h"
 #include "skerry/http/websocket.h"
 #include "skerry/testing/http.h"
@@ -322,11 +321,8 @@ TEST_F(LokiApiTest, json_fails_on_plain_text_with_or_without_attributes) {
   }
 }
 
-TEST_F(LokiApiTest, in_the_edition_line_filters_search_the_fields_of_printed_json) {
+TEST_F(LokiApiTest, line_filters_search_the_fields_of_printed_json) {
   const LogLine paid = printed(PrintedJson::kYes, {{"order", "ORDER-17"}});
-  EXPECT_EQ(output(paid, R"(|= "ORDER-17")"), "none");
-  EXPECT_EQ(output(paid, R"(!= "ORDER-17")"), "paid");
-  const edition::Scoped edition;
   EXPECT_EQ(output(paid, R"(|= "DER-1" |= "paid" |~ `R-\d+` != "ORDER-18")"), "paid");
   EXPECT_EQ(output(printed(PrintedJson::kUnrecorded, paid.fields), R"(|= "ORDER-17")"), "paid");
   for (const char* stages : {R"(!= "ORDER-17")", R"(!~ "R-1")", R"(| line_format "x" |= "ORDER-17")"}) {
@@ -361,21 +357,18 @@ TEST_F(LokiApiTest, accepts_the_spellings_that_loki_accepts) {
   EXPECT_EQ(call("query_range", R"({} |~ `(?<=a)b`)").status, 400);
 }
 
-TEST_F(LokiApiTest, in_the_edition_parsers_and_templates_give_the_results_of_loki) {
-  // The message, the stages, and the results without and with the edition.
-  const std::array<std::string, 4> cases[] = {
-      {R"({"a":1,"b":{"c":"x\"}","c":[]},"\u0061":2})", R"(| json | line_format "{{.a}}{{.b_c}}")", "2", R"(1x"})"},
-      {R"( [true, {"a" : -1.5e0, "a":null} ])", R"(| json v="[1].a" | line_format "<{{.v}}>")", "<>", "<-1.5>"},
-      {"z=1 a=b=c", R"(| logfmt --strict | line_format "{{.z}}{{.a}}{{.__error__}}")", "1b=c", "1LogfmtParserErr"},
-      {R"(a="b=c")", R"(| logfmt --strict | line_format "{{.a}}{{.__error__}}")", "b=c", "b=c"},
-      {"a=b=c", R"(| logfmt | line_format "{{.a}}{{.__error__}}")", "b=c", "b=c"},
-      {R"({"level":"INFO"})", R"(| json | level="info" | line_format "{{.level}}")", "info", "INFO"},
-      {"level=INFO", R"(| logfmt | label_format level="x" | line_format "{{.level}}")", "x", "x"},
-      {"plain", R"(| line_format "{{.level}}")", "info", "info"}};
-  for (const auto& [message, stages, released, as_loki] : cases) {
-    EXPECT_EQ(output(line("app", 5, message), stages), released) << stages;
-    const edition::Scoped edition;
-    EXPECT_EQ(output(line("app", 5, message), stages), as_loki) << stages;
+TEST_F(LokiApiTest, parsers_and_templates_give_the_results_of_loki) {
+  const std::array<std::string, 3> cases[] = {
+      {R"({"a":1,"b":{"c":"x\"}","c":[]},"\u0061":2})", R"(| json | line_format "{{.a}}{{.b_c}}")", R"(1x"})"},
+      {R"( [true, {"a" : -1.5e0, "a":null} ])", R"(| json v="[1].a" | line_format "<{{.v}}>")", "<-1.5>"},
+      {"z=1 a=b=c", R"(| logfmt --strict | line_format "{{.z}}{{.a}}{{.__error__}}")", "1LogfmtParserErr"},
+      {R"(a="b=c")", R"(| logfmt --strict | line_format "{{.a}}{{.__error__}}")", "b=c"},
+      {"a=b=c", R"(| logfmt | line_format "{{.a}}{{.__error__}}")", "b=c"},
+      {R"({"level":"INFO"})", R"(| json | level="info" | line_format "{{.level}}")", "INFO"},
+      {"level=INFO", R"(| logfmt | label_format level="x" | line_format "{{.level}}")", "x"},
+      {"plain", R"(| line_format "{{.level}}")", "info"}};
+  for (const auto& [message, stages, expected] : cases) {
+    EXPECT_EQ(output(line("app", 5, message), stages), expected) << stages;
   }
 }
 

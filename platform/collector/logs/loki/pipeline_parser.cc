@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "platform/collector/metrics/regex_groups.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -81,7 +80,7 @@ std::shared_ptr<const RE2> compile_line_regex(LogqlScanner& in, const std::strin
 LogStage read_line_filter(LogqlScanner& in, std::string_view token) {
   LogStage stage{.kind = token[1] == '=' ? LogStage::Kind::kContains : LogStage::Kind::kRegex,
                  .negated = token[0] == '!',
-                 .searches_fields = token[1] != '>' && edition::has("logql.filter_fields")};
+                 .searches_fields = token[1] != '>'};
   do {
     std::string& text = stage.texts.emplace_back(in.string());
     if (token[1] == '>') text = in.accept(LinePattern::parse(text)).value_or(LinePattern()).to_regex();
@@ -91,7 +90,7 @@ LogStage read_line_filter(LogqlScanner& in, std::string_view token) {
 }
 
 LogStage read_field_parser(LogqlScanner& in, LogStage::Kind kind) {
-  LogStage stage{.kind = kind, .parser = {.as_loki = edition::has("logql.parse_as_loki")}};
+  LogStage stage{.kind = kind};
   while (kind == LogStage::Kind::kLogfmt && in.peek("--")) {
     if (in.take("--strict")) {
       stage.parser.strict = true;
