@@ -125,8 +125,7 @@ Task<> Collector::open_parts() {
   background_->add("series store", [this] { return parts_->metrics->run(); });
   background_->at_stop("series store", [this] { return parts_->metrics->close(); });
   receiver_->accept_metrics([&metrics = *parts_->metrics](const OtlpMetricsRequest& request) -> Result<AppendOutcome> {
-    Result<OtlpMetricsOutcome> outcome =
-        store_otlp_metrics(metrics.store(), metrics.deltas(), metrics.instances(), request);
+    Result<OtlpMetricsOutcome> outcome = store_otlp_metrics(metrics.store(), metrics.deltas(), request);
     if (!outcome) return fail(std::move(outcome));
     return AppendOutcome{outcome->accepted, outcome->rejected, std::move(outcome->message)};
   });

@@ -77,17 +77,10 @@ BOOST_DESCRIBE_ENUM(HistogramForm, kClassic, kNative, kBoth)
 
 /// How an OTLP sender's metrics become series.
 struct OtlpMetricsSettings {
-  /// A sender without service.instance.id gets its pod, container or host and its process as `instance`. If false, it
-  /// does so only while another sender of its job has the series without an instance.
-  bool derive_instance = false;
   /// Keys of resource attributes, such as k8s.namespace.name.
   std::vector<std::string> promote_resource_attributes = {};
   /// Adds the label otel_scope_name.
   bool promote_scope_name = false;
-  /// A cumulative series that began in the last five minutes gets a 0 at its start time.
-  bool zero_at_start = false;
-  /// A point's attributes `job` and `instance` get the prefix exported_ instead of being overwritten.
-  bool keep_clashing_attributes = false;
   HistogramForm exponential_histograms = HistogramForm::kClassic;
 
   void declare(Fields& fields);

@@ -152,7 +152,6 @@ Task<> MetricsService::run() {
     co_await blocking([this] {
       store_->maintain();
       deltas_->expire();
-      instances_.expire();
     });
     if (steady_now() >= quiet_until && log_problems()) quiet_until = steady_now() + kSeriesProblemLogInterval;
     co_await skerry::internal::pause_between_rounds(kSeriesMaintenanceInterval);

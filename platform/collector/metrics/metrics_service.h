@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "platform/collector/metrics/delta_totals.h"
-#include "platform/collector/metrics/sender_instances.h"
 #include "platform/collector/metrics/series_store.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
@@ -34,7 +33,6 @@ class MetricsService {
 
   SeriesStore& store() { return *store_; }
   DeltaTotals& deltas() { return *deltas_; }
-  SenderInstances& instances() { return instances_; }
   /// Blocks. Like SeriesStore::delete_series(), and returns the number of samples. Series of deltas start at zero
   /// again.
   Result<std::uint64_t> delete_series(std::span<const std::vector<Matcher>> selectors, TimeRange range);
@@ -54,7 +52,6 @@ class MetricsService {
   disk::PosixDisk disk_;
   std::unique_ptr<SeriesStore> store_;
   std::unique_ptr<DeltaTotals> deltas_;
-  SenderInstances instances_;
   Semaphore write_slots_{kMaxRemoteWritesInProgress};
   std::vector<telemetry::MetricCallback> metrics_;
 };

@@ -122,30 +122,17 @@ NativeHistogram native_histogram(const otlp_metrics::ExponentialHistogramDataPoi
           .negative = native_buckets(point.negative())};
 }
 
-// From the earliest start of the resource's points, or 0, to their latest end. Deltas add up in a shared series, so
-// they are left out.
-TimeRange cumulative_times(const otlp_metrics::ResourceMetrics& resource) {
-  TimeRange times;
-  const auto add = [&times](const auto& data) {
-    if constexpr (requires { data.aggregation_temporality(); }) {
-      if (data.aggregation_temporality() == otlp_metrics::AGGREGATION_TEMPORALITY_DELTA) return;
-    }
-    for (const auto& point : data.data_points()) {
-      const Timestamp start = milliseconds_of(point.start_time_unix_nano());
-      if (start > 0 && (times.from == 0 || start < times.from)) times.from = start;
-      times.to = std::max(times.to, milliseconds_of(point.time_unix_nano()));
-    }
-  };
-  for (const auto& scope : resource.scope_metrics()) {
-    for (const otlp_metrics::Metric& metric : scope.metrics()) {
-      add(metric.gauge());
-      add(metric.sum());
-      add(metric.histogram());
-      add(metric.exponential_histogram());
-      add(metric.summary());
-    }
+// The pod, container or host of a resource and its process ID, such as "cart-7d9f:1". In a shared series, the
+// cumulative values of two senders would alternate, and every switch would look like a counter reset.
+std::string derived_instance(const Labels& resource) {
+  constexpr std::size_t kMaxPartBytes = 253;
+  std::string instance;
+  for (const std::string_view name : {"k8s_pod_name", "k8s_pod_uid", "container_id", "host_name", "host_id"}) {
+    if (instance.empty()) instance = telemetry::bounded_text(resource.get(name), kMaxPartBytes);
   }
-  return times;
+  const std::string_view process = resource.get("process_pid");
+  if (!instance.empty() && !process.empty()) instance += ':';
+  return instance + telemetry::bounded_text(process, kMaxPartBytes);
 }
 
 std::uint64_t mixed_with(std::uint64_t hash, std::string_view text) {
@@ -162,8 +149,8 @@ std::uint64_t hash_of_attributes(const Attributes& attributes) {
 
 class OtlpTranslator {
  public:
-  OtlpTranslator(SeriesStore& store, DeltaTotals& deltas, SenderInstances& instances)
-      : store_(store), settings_(store.settings().otlp), deltas_(deltas), instances_(instances) {}
+  OtlpTranslator(SeriesStore& store, DeltaTotals& deltas)
+      : store_(store), settings_(store.settings().otlp), deltas_(deltas) {}
 
   void add_resource(const otlp_metrics::ResourceMetrics& resource) {
     Labels info = prometheus_labels(resource.resource().attributes());
@@ -225,22 +212,13 @@ class OtlpTranslator {
     }
     defaults_ = prometheus_labels(promoted);
     derived_instance_ = instance_.empty() ? derived_instance(info) : "";
-    if (derived_instance_.empty() || settings_.derive_instance) return;
-    Labels target = defaults_;
-    target.set("job", job_);
-    const TimeRange times = cumulative_times(resource);
-    // Without a job, resources are no senders, but things that an agent observes. Their series may well differ.
-    const bool is_watched = times.to > 0 && !job_.empty() && memory_of(target) <= kMaxSeriesLabelBytes;
-    if (!is_watched || !instances_.needs_label(store_, target, derived_instance_, times)) derived_instance_.clear();
   }
 
   Labels with_target(Labels labels) const {
     for (const Label& label : defaults_) {
       if (labels.get(label.name).empty()) labels.set(label.name, label.value);
     }
-    if (labels.get("instance").empty() && (!is_delta_ || settings_.derive_instance)) {
-      labels.set("instance", derived_instance_);
-    }
+    if (labels.get("instance").empty()) labels.set("instance", derived_instance_);
     set_identity(labels, "job", job_);
     set_identity(labels, "instance", instance_);
     return labels;
@@ -248,8 +226,7 @@ class OtlpTranslator {
 
   void set_identity(Labels& labels, std::string_view name, const std::string& value) const {
     if (value.empty()) return;
-    if (const std::string_view own = labels.get(name);
-        settings_.keep_clashing_attributes && !own.empty() && own != value) {
+    if (const std::string_view own = labels.get(name); !own.empty() && own != value) {
       std::string kept = "exported_" + std::string(name);
       while (!labels.get(kept).empty()) kept.insert(0, "exported_");
       labels.set(kept, std::string(own));
@@ -411,7 +388,7 @@ class OtlpTranslator {
         samples_.push_back({&series, *total->before, hold(total->histogram_before)});
         points_.emplace_back();
       }
-    } else if (settings_.zero_at_start && is_counted_ && !point_.is_stale && !point_.is_quantile) {
+    } else if (is_counted_ && !point_.is_stale && !point_.is_quantile) {
       add_start(series, histogram.get());
     }
     samples_.push_back({&series, sample, hold(std::move(histogram))});
@@ -470,7 +447,6 @@ class OtlpTranslator {
   SeriesStore& store_;
   const OtlpMetricsSettings& settings_;
   DeltaTotals& deltas_;
-  SenderInstances& instances_;
   /// One for each point so far.
   std::vector<bool> rejected_;
   std::string message_;
@@ -505,9 +481,9 @@ class OtlpTranslator {
 }  // namespace
 
 Result<OtlpMetricsOutcome> store_otlp_metrics(
-    SeriesStore& store, DeltaTotals& deltas, SenderInstances& instances,
+    SeriesStore& store, DeltaTotals& deltas,
     const opentelemetry::proto::collector::metrics::v1::ExportMetricsServiceRequest& request) {
-  OtlpTranslator translator(store, deltas, instances);
+  OtlpTranslator translator(store, deltas);
   for (const otlp_metrics::ResourceMetrics& resource : request.resource_metrics()) translator.add_resource(resource);
   return std::move(translator).finish();
 }

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Stores OTLP metrics as Prometheus series. docs/operate/observability.md describes the translation.
+// Stores OTLP metrics as Prometheus series. docs/reference/collector.md describes the translation.
 #pragma once
 
 #include <cstddef>
 #include <string>
 
 #include "platform/collector/metrics/delta_totals.h"
-#include "platform/collector/metrics/sender_instances.h"
 #include "platform/collector/metrics/series_store.h"
 
 namespace opentelemetry::proto::collector::metrics::v1 {
@@ -28,7 +27,7 @@ struct OtlpMetricsOutcome {
 
 /// Blocks. Fails with UNAVAILABLE if the store cannot be written.
 Result<OtlpMetricsOutcome> store_otlp_metrics(
-    SeriesStore& store, DeltaTotals& deltas, SenderInstances& instances,
+    SeriesStore& store, DeltaTotals& deltas,
     const opentelemetry::proto::collector::metrics::v1::ExportMetricsServiceRequest& request);
 
 }  // namespace skerry::platform::collector

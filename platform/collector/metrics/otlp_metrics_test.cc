@@ -5,8 +5,6 @@
 #include <google/protobuf/text_format.h>
 #include <opentelemetry/proto/collector/metrics/v1/metrics_service.pb.h>
 
-#include <optional>
-
 #include "platform/collector/metrics/otlp_names.h"
 #include "platform/collector/testing/series_store_fixture.h"
 
@@ -25,7 +23,7 @@ class OtlpMetricsTest : public fixtures::SeriesStoreFixture {
     for (std::size_t at = 0; (at = text.find("NOW")) != std::string::npos;) text.replace(at, 3, times);
     opentelemetry::proto::collector::metrics::v1::ExportMetricsServiceRequest request;
     EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(text, &request));
-    return store_otlp_metrics(*store_, deltas_, *instances_, request);
+    return store_otlp_metrics(*store_, deltas_, request);
   }
   /// One point of the counter `a`, which ends now.
   static std::string counter(int temporality, Timestamp start, int value, const std::string& scope = "") {
@@ -49,7 +47,6 @@ class OtlpMetricsTest : public fixtures::SeriesStoreFixture {
   static constexpr int kDelta = 1;
   static constexpr int kCumulative = 2;
   DeltaTotals deltas_{{.max_series = 3}};
-  std::optional<SenderInstances> instances_{std::in_place};
 };
 
 TEST(OtlpNames, follow_the_rules_of_prometheus) {
@@ -183,13 +180,14 @@ TEST_F(OtlpMetricsTest, a_delta_after_a_silence_comes_with_the_total_before_it) 
   EXPECT_EQ(values_of(series, sample_time_now() - 60'000), (std::vector{20.0, 25.0})) << "no gap, so nothing between";
 }
 
-TEST_F(OtlpMetricsTest, the_deltas_of_several_scopes_and_processes_add_up) {
+TEST_F(OtlpMetricsTest, the_deltas_of_several_scopes_add_up_for_each_sender) {
   for (int round = 1; round <= 2; ++round, pass(std::chrono::seconds(1))) {
     for (int attempt = 0; attempt < 2; ++attempt) {
       ASSERT_EQ(send(counter(kDelta, sample_time_now() - 1000, 1, "one"), pod("a"))->rejected, 0U);
       ASSERT_EQ(send(counter(kDelta, sample_time_now() - 1000, 10, "two"), pod("a"))->rejected, 0U);
       ASSERT_EQ(send(counter(kDelta, sample_time_now() - 1000, 100, "one"), pod("b"))->rejected, 0U);
-      EXPECT_EQ(newest("a_total"), (Values{{R"({job="cart"})", 111 * round}}));
+      EXPECT_EQ(newest("a_total"), (Values{{R"({instance="a", job="cart"})", 11 * round},
+                                           {R"({instance="b", job="cart"})", 100 * round}}));
     }
   }
 }
@@ -204,7 +202,7 @@ TEST_F(OtlpMetricsTest, the_deltas_of_workers_with_the_same_resource_add_up_in_a
       ASSERT_EQ(send(exports.emplace_back(one), pod("a"))->rejected, 0U);
     }
     for (const std::string& retry : exports) ASSERT_TRUE(send(retry, pod("a")));
-    EXPECT_EQ(newest("a_total"), (Values{{R"({job="cart"})", 111 * round}}));
+    EXPECT_EQ(newest("a_total"), (Values{{R"({instance="a", job="cart"})", 111 * round}}));
   }
 }
 
@@ -224,27 +222,19 @@ TEST_F(OtlpMetricsTest, deltas_count_again_after_the_clock_was_ahead) {
   EXPECT_EQ(values_of(R"({__name__="a_total"})"), (std::vector{5.0, 10.0}));
 }
 
-TEST_F(OtlpMetricsTest, a_second_sender_without_an_instance_id_gets_series_of_its_own) {
+TEST_F(OtlpMetricsTest, each_sender_without_an_instance_id_gets_series_of_its_own) {
   const Timestamp start = sample_time_now() - 5000;
-  const std::string bare = R"({__name__="a_total", job="cart"})";
   for (int round = 0; round < 2; ++round, pass(std::chrono::seconds(1))) {
     ASSERT_EQ(send(counter(kCumulative, start, 1000 + round), pod("a"))->rejected, 0U);
     ASSERT_EQ(send(counter(kCumulative, start, 10 + round), pod("b"))->rejected, 0U);
   }
-  // The collector restarts, and hears from them in the other order.
-  instances_.emplace();
-  ASSERT_EQ(send(counter(kCumulative, start, 12), pod("b"))->rejected, 0U);
-  ASSERT_EQ(send(counter(kCumulative, start, 1002), pod("a"))->rejected, 0U);
-  pass(std::chrono::seconds(2));
-  ASSERT_EQ(send(counter(kCumulative, sample_time_now() - 1000, 1), pod("replaces-a"))->rejected, 0U);
-  EXPECT_EQ(values_of(bare), (std::vector{1000.0, 1001.0, 1002.0, 1.0}));
-  EXPECT_EQ(values_of(R"({__name__="a_total", instance="b", job="cart"})"), (std::vector{10.0, 11.0, 12.0}));
+  EXPECT_EQ(values_of(R"({__name__="a_total", instance="a", job="cart"})"), (std::vector{0.0, 1000.0, 1001.0}));
+  EXPECT_EQ(values_of(R"({__name__="a_total", instance="b", job="cart"})"), (std::vector{0.0, 10.0, 11.0}));
   EXPECT_EQ(newest("a_total").size(), 2U);
 }
 
 TEST_F(OtlpMetricsTest, settings_turn_resources_and_scopes_into_labels) {
-  settings_.otlp = {
-      .derive_instance = true, .promote_resource_attributes = {"k8s.pod.name"}, .promote_scope_name = true};
+  settings_.otlp = {.promote_resource_attributes = {"k8s.pod.name"}, .promote_scope_name = true};
   reopen();
   ASSERT_TRUE(
       send(counter(kCumulative, 0, 4, "lib"), pod("a") + "attributes { key: 'process.pid' value { int_value: 7 } }"));
@@ -256,11 +246,11 @@ TEST_F(OtlpMetricsTest, settings_turn_resources_and_scopes_into_labels) {
 TEST_F(OtlpMetricsTest, deltas_whose_attributes_give_the_same_labels_add_up) {
   for (int attempt = 0; attempt < 2; ++attempt) {
     ASSERT_TRUE(send(R"(metrics { name: "a" sum { is_monotonic: true aggregation_temporality: 1
-      data_points { NOW as_int: 1 attributes { key: "job" value { string_value: "mail" } } }
-      data_points { NOW as_int: 20 attributes { key: "job" value { string_value: "report" } } }
+      data_points { NOW as_int: 1 attributes { key: "job" value { string_value: "cart" } } }
+      data_points { NOW as_int: 20 }
       data_points { NOW as_int: 300 attributes { key: "empty" value { string_value: "" } } } } })",
                      pod("a")));
-    EXPECT_EQ(newest("a_total"), (Values{{R"({job="cart"})", 321}}));
+    EXPECT_EQ(newest("a_total"), (Values{{R"({instance="a", job="cart"})", 321}}));
   }
 }
 
@@ -279,9 +269,7 @@ TEST_F(OtlpMetricsTest, a_long_attribute_does_not_cost_the_target_info) {
   EXPECT_EQ(dropped(SampleDrop::kInvalidLabels), 0U);
 }
 
-TEST_F(OtlpMetricsTest, a_cumulative_series_can_begin_with_a_zero_at_each_start) {
-  settings_.otlp.zero_at_start = true;
-  reopen();
+TEST_F(OtlpMetricsTest, a_cumulative_series_begins_with_a_zero_at_each_start) {
   const std::string series = R"({__name__="a_total"})";
   ASSERT_TRUE(send(counter(kCumulative, sample_time_now() - 3'600'000, 2)));
   EXPECT_EQ(values_of(series), (std::vector{2.0})) << "it has been counting for long";
@@ -301,14 +289,13 @@ TEST_F(OtlpMetricsTest, a_cumulative_series_can_begin_with_a_zero_at_each_start)
   EXPECT_EQ(values_of(R"({__name__="s_count"})"), (std::vector{0.0, 2.0}));
 }
 
-TEST_F(OtlpMetricsTest, an_attribute_named_job_can_be_kept) {
-  settings_.otlp.keep_clashing_attributes = true;
-  reopen();
+TEST_F(OtlpMetricsTest, an_attribute_named_job_is_kept) {
   ASSERT_TRUE(send(R"(metrics { name: "g" gauge {
     data_points { NOW as_int: 1 attributes { key: "job" value { string_value: "mail" } } }
     data_points { NOW as_int: 2 attributes { key: "job" value { string_value: "cart" } } } } })",
                    pod("a")));
-  EXPECT_EQ(newest("g"), (Values{{R"({exported_job="mail", job="cart"})", 1}, {R"({job="cart"})", 2}}));
+  EXPECT_EQ(newest("g"),
+            (Values{{R"({exported_job="mail", instance="a", job="cart"})", 1}, {R"({instance="a", job="cart"})", 2}}));
 }
 
 TEST_F(OtlpMetricsTest, a_very_short_delta_comes_with_the_total_before_it_too) {

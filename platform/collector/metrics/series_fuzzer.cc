@@ -49,10 +49,8 @@ void write_request(char kind, const std::string& body) {
     google::protobuf::TextFormat::Parser parser;
     parser.SetRecursionLimit(50);
     DeltaTotals deltas({});
-    SenderInstances instances;
     if (kind == 'T' ? parser.ParseFromString(body, &request) : request.ParseFromString(body)) {
-      SKERRY_CHECK(store_otlp_metrics(*store, deltas, instances, request).has_value(),
-                   "only the disk can fail a request");
+      SKERRY_CHECK(store_otlp_metrics(*store, deltas, request).has_value(), "only the disk can fail a request");
     }
   }
   const std::size_t count = count_samples(*store);

@@ -98,14 +98,15 @@ std::size_t MetricsSettings::max_series_of(const std::string& service) const {
 }
 
 void OtlpMetricsSettings::declare(Fields& fields) {
-  fields.add("derive_instance", derive_instance, "Gives each sender without an instance ID series of its own.");
   fields.add("promote_resource_attributes", promote_resource_attributes, "The resource attributes that become labels.");
   fields.add("promote_scope_name", promote_scope_name, "Adds the label `otel_scope_name`.");
-  fields.add("zero_at_start", zero_at_start, "Gives a new cumulative series a 0 at its start time.");
-  fields.add("keep_clashing_attributes", keep_clashing_attributes,
-             "Keeps attributes named `job` and `instance`, with the prefix `exported_`.");
   fields.add("exponential_histograms", exponential_histograms,
              "Whether they become `_bucket` series, native histograms, or both.");
+  for (const std::string_view key : {"derive_instance", "zero_at_start", "keep_clashing_attributes"}) {
+    bool is_on = true;
+    fields.add(key, is_on, "Always on.");
+    if (!is_on) fields.refuse(key, "cannot be turned off, because counts would be lost; remove the key");
+  }
 }
 
 void MetricsSettings::declare(Fields& fields) {

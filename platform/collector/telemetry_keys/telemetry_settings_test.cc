@@ -40,6 +40,22 @@ metrics:
   EXPECT_TRUE(telemetry_from("metrics:"));
 }
 
+TEST(TelemetrySettings, the_defaults_report_trouble_and_leave_room_on_the_disk) {
+  const TelemetrySettings settings = telemetry_from("metrics:").value();
+  EXPECT_TRUE(settings.alerts.problems.enabled);
+  EXPECT_TRUE(settings.alerts.generated_rules.platform);
+  EXPECT_EQ(settings.min_free_space.value, 512U << 20U);
+}
+
+TEST(TelemetrySettings, what_keeps_the_counts_of_otlp_senders_cannot_be_turned_off) {
+  for (const std::string key : {"derive_instance", "zero_at_start", "keep_clashing_attributes"}) {
+    EXPECT_TRUE(telemetry_from("metrics: {otlp: {" + key + ": true}}"));
+    const Result<TelemetrySettings> refused = telemetry_from("metrics: {otlp: {" + key + ": false}}");
+    ASSERT_FALSE(refused) << key;
+    EXPECT_TRUE(refused.error().message().contains(key + ": cannot be turned off")) << refused.error().message();
+  }
+}
+
 TEST(TelemetrySettings, an_error_names_the_field) {
   const std::pair<std::string_view, std::string_view> cases[] = {
       {"metric: {}", "telemetry.metric: unknown field (did you mean metrics?); the keys here are "},
