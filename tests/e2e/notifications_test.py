@@ -74,19 +74,24 @@ class Receivers(Alerting):
     def test_failures_are_retried_and_logged_without_secrets(self) -> None:
         self.receiver.responses = {"/hook": [(503, "busy")],
                                    "/ding": [(200, '{"errcode":310000,"errmsg":"bad sign for private-token"}')],
-                                   "/slack/private-path": [(404, "Cannot POST /slack/private-path")]}
+                                   "/slack/private-path": [(404, "Cannot POST /slack/private-path")],
+                                   "/chat.postMessage": [(200, '{"ok":false,"error":"not_in_channel"}')]}
         url = self.receiver.url
         collector = self.collector(receivers=[self.webhook()[0] | {
             "dingtalk_configs": [{"url": url + "/ding?access_token=private-token"}],
-            "slack_configs": [{"api_url": url + "/slack/private-path"}]}])
+            "slack_configs": [{"api_url": url + "/slack/private-path"}, {"api_url": url + "/chat.postMessage"}]}])
         self.post_alerts(collector.url, ALERT)
-        for path in self.receiver.responses:
+        for path in ("/hook", "/slack/private-path", "/chat.postMessage"):
             self.receiver.wait(path, 2)
+        collector.wait_for("Slack refused the message: not_in_channel")
         collector.wait_for("code 310000: bad sign for <secret>")
         collector.wait_for("the response was 404")
         self.assertNotIn("private-", collector.output())
         metrics = running.request(collector.admin, "GET", "/metrics").body.decode()
-        self.assertIn('destination="dingtalk[0]",outcome="failed"} 1', metrics)
+        self.assertIn('destination="slack[0]",outcome="failed"} 1', metrics)
+        self.assertIn('destination="slack[1]",outcome="failed"} 1', metrics)
+        # The bot gets its next attempt after a minute.
+        self.assertNotRegex(metrics, r'destination="dingtalk\[0\]",outcome="\w+"} [1-9]')
         self.assertIn('destination="webhook[0]",outcome="failed"} 0', metrics)
 
     def test_secrets_follow_their_files(self) -> None:

@@ -135,10 +135,8 @@ Task<> Notifier::deliver(Notification notification) {
     if (options_.is_sender && !options_.is_sender() && notification.is_firing()) co_return;
     const Result<> sent = co_await attempt(&notification).result();
     delivered = sent.has_value();
-    if (delivered) {
-      note_outcome(notification.destination, sent);
-      break;
-    }
+    note_outcome(notification.destination, sent);
+    if (delivered) break;
     const Error& error = sent.error();
     const bool transient = error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded;
     if (!transient || attempts == kMaxDeliveryAttempts) {
@@ -147,8 +145,11 @@ Task<> Notifier::deliver(Notification notification) {
                   {"destination", destination.name},
                   {"attempts", attempts},
                   {"error", error.message()}});
-      note_outcome(notification.destination, sent);
       break;
+    }
+    if (attempts == 1) {
+      log::warning("cannot deliver a notification; retrying",
+                   {{"receiver", destination.receiver}, {"destination", destination.name}, {"error", error.message()}});
     }
     co_await sleep(std::min(retry_after(error).value_or(backoff.next()), kDeliveryBackoff.max));
   }

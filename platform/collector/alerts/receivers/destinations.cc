@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -24,13 +25,16 @@ Task<> log_notification(const Notification* notification) {
   co_return;
 }
 
+/// Judges the body of a response with a successful status.
+using ResponseCheck = std::function<Result<>(std::string_view)>;
+
 template <class Settings, class Format>
 Task<> post_notification(std::shared_ptr<FollowingPoster<Settings>> target, Format format, Wording wording,
-                         const Notification* notification, std::optional<ChatBot> bot) {
+                         const Notification* notification, ResponseCheck check) {
   const JsonPoster poster = co_await target->current();
   JsonPost request = co_await blocking([&] { return format(target->settings(), *notification, wording); });
   const std::string response = co_await poster.post(std::move(request));
-  const Result<> accepted = bot ? check_chat_bot_response(*bot, response) : Result<>();
+  const Result<> accepted = check ? check(response) : Result<>();
   if (!accepted) co_await poster.without_secrets(accepted.error());
 }
 
@@ -53,17 +57,17 @@ class DestinationList {
 
   template <class Settings, class Format>
   void add_posts(std::string_view kind, const std::vector<Settings>& entries, Secret Settings::* url,
-                 Secret Settings::* secret, Format format, std::optional<ChatBot> bot = std::nullopt) {
+                 Secret Settings::* secret, Format format, const ResponseCheck& check = {},
+                 std::size_t max_per_minute = 0) {
     for (std::size_t i = 0; i < entries.size(); ++i) {
       const Settings& entry = entries[i];
       const auto target = std::make_shared<FollowingPoster<Settings>>(entry, [url, secret](const Settings& now) {
         return JsonPoster::make((now.*url).value, now.http_config, {(now.*secret).value});
       });
       if (!target->poster()) return refuse(kind, i, target->poster().error());
-      all_.push_back({receiver_, fmt::format("{}[{}]", kind, i), entry.send_resolved,
-                      bot && bot != ChatBot::kFeishu ? kMaxBotMessagesPerMinute : 0,
-                      [target, format, bot, wording = wording_of(kind, i)](const Notification* notification) {
-                        return post_notification(target, format, wording, notification, bot);
+      all_.push_back({receiver_, fmt::format("{}[{}]", kind, i), entry.send_resolved, max_per_minute,
+                      [target, format, check, wording = wording_of(kind, i)](const Notification* notification) {
+                        return post_notification(target, format, wording, notification, check);
                       }});
     }
   }
@@ -73,7 +77,8 @@ class DestinationList {
                               const Wording& wording) {
       return chat_bot_post(bot, settings, notification, current_timestamp(), wording);
     };
-    add_posts(kind, entries, &ChatBotSettings::url, &ChatBotSettings::secret, format, bot);
+    add_posts(kind, entries, &ChatBotSettings::url, &ChatBotSettings::secret, format,
+              std::bind_front(check_chat_bot_response, bot), bot == ChatBot::kFeishu ? 0 : kMaxBotMessagesPerMinute);
   }
 
   void add_mails(const std::vector<EmailSettings>& entries) {
@@ -119,7 +124,8 @@ Result<std::vector<Destination>> make_destinations(const AlertSettings& settings
   for (const AlertReceiver& receiver : settings.receivers) {
     DestinationList list(receiver.name, *wordings, all);
     list.add_posts("webhook", receiver.webhook_configs, &WebhookSettings::url, &WebhookSettings::url, webhook);
-    list.add_posts("slack", receiver.slack_configs, &SlackSettings::api_url, &SlackSettings::api_url, &slack_post);
+    list.add_posts("slack", receiver.slack_configs, &SlackSettings::api_url, &SlackSettings::api_url, &slack_post,
+                   check_slack_response);
     list.add_posts("pagerduty", receiver.pagerduty_configs, &PagerDutySettings::url, &PagerDutySettings::routing_key,
                    &pagerduty_post);
     list.add_bots("dingtalk", receiver.dingtalk_configs, ChatBot::kDingTalk);

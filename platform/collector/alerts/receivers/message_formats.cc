@@ -262,6 +262,7 @@ JsonPost slack_post(const SlackSettings& settings, const Notification& notificat
   json.key("text").value(title_of(notification, wording, append_slack_text));
   json.key("attachments").begin_array().begin_object().key("color").value(notification.is_firing() ? "danger" : "good");
   json.key("text").value(shortened(text_of(notification, wording, append_slack_text), kMaxChatTextBytes));
+  json.key("mrkdwn_in").raw(R"(["text"])");
   json.end_object().end_array().end_object();
   return {settings.api_url.value, std::move(json).text()};
 }
@@ -314,10 +315,15 @@ Result<> check_chat_bot_response(ChatBot bot, std::string_view body) {
   if (code.empty()) return fail(Error::failed_precondition("the response is not that of a bot; check the url"));
   const std::string problem = fmt::format("the bot refused the message with the code {}: {}", code, message);
   if (code == "-1") return fail(Error(Code::kUnavailable, problem));
-  // The rate limits of DingTalk (two codes), WeCom (two) and Feishu.
-  constexpr std::array<std::string_view, 5> kTooFast{"130101", "410100", "45009", "45033", "11232"};
-  if (std::ranges::find(kTooFast, code) == kTooFast.end()) return fail(Error(Code::kFailedPrecondition, problem));
+  // The bots keep adding codes for their rate limits, so any refusal may be one.
   return fail(retry_after(std::chrono::minutes(1), Error(Code::kUnavailable, problem)));
+}
+
+Result<> check_slack_response(std::string_view body) {
+  // An incoming webhook answers with plain text, and reports failures by its status.
+  const Result<SettingsDocument> document = SettingsDocument::from_json(body, kMaxJsonBytes);
+  if (!document || !document->root().is_mapping() || document->root()["ok"].as_switch() != false) return {};
+  return fail(Error::failed_precondition("Slack refused the message: {}", document->root()["error"].text()));
 }
 
 }  // namespace skerry::platform::collector::alerts

@@ -10,6 +10,7 @@
 #include "platform/collector/alerts/receivers/smtp.h"
 #include "platform/settings/settings_document.h"
 #include "skerry/base/utf8.h"
+#include "skerry/resilience/retry_after.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {
@@ -56,9 +57,23 @@ TEST(MessageFormats, reads_errors_inside_responses) {
     return check_chat_bot_response(bot, body).error().code();
   };
   EXPECT_TRUE(check_chat_bot_response(ChatBot::kFeishu, R"({"StatusCode":0})"));
-  EXPECT_EQ(code(ChatBot::kFeishu, R"({"code":19021,"msg":"sign"})"), Code::kFailedPrecondition);
+  EXPECT_EQ(code(ChatBot::kFeishu, R"({"code":19021,"msg":"sign"})"), Code::kUnavailable);
+  EXPECT_EQ(retry_after(check_chat_bot_response(ChatBot::kDingTalk, R"({"errcode":660026})").error()),
+            std::chrono::minutes(1));
   EXPECT_EQ(code(ChatBot::kDingTalk, R"({"errcode":130101})"), Code::kUnavailable);
   EXPECT_EQ(code(ChatBot::kWeCom, "<html>"), Code::kFailedPrecondition);
+}
+
+TEST(MessageFormats, a_refusal_of_slack_is_a_failure) {
+  EXPECT_TRUE(check_slack_response("ok"));
+  EXPECT_TRUE(check_slack_response(R"({"ok":true,"ts":"1.2"})"));
+  const Result<> refused = check_slack_response(R"({"ok":false,"error":"not_in_channel"})");
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().message(), "Slack refused the message: not_in_channel");
+}
+
+TEST(MessageFormats, slack_is_asked_to_render_the_markup_of_the_text) {
+  EXPECT_THAT(slack_post({}, notification_about("x")).body, HasSubstr(R"("mrkdwn_in":["text"])"));
 }
 
 TEST(MailMessage, no_text_can_add_a_header_or_a_command) {
