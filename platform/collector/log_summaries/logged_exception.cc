@@ -18,6 +18,7 @@ namespace {
 using StackLines = std::span<const std::string_view>;
 constexpr std::size_t kNowhere = std::string_view::npos;
 constexpr std::string_view kCrashStart = "*** fatal signal ";
+constexpr std::string_view kTracebackHead = "Traceback (most recent call last):";
 constexpr std::string_view kTerminateStart = "terminate called after throwing an instance of '";
 
 std::string_view text_before(std::string_view text, std::string_view mark) { return text.substr(0, text.find(mark)); }
@@ -72,6 +73,21 @@ bool read_headline(LoggedException& found, std::string_view line) {
   return false;
 }
 
+// Python prints a group of exceptions behind bars, followed by its members. The first member stands for the group,
+// whose own type and frames are the same for every failure of a TaskGroup.
+std::vector<std::string_view> first_of_python_group(StackLines lines) {
+  const auto is_divider = [](std::string_view line) { return unindented(line).starts_with("+--"); };
+  // A traceback that follows the group is that of a later exception.
+  const bool ends_with_group = is_divider(lines.back());
+  std::vector<std::string_view> plain;
+  for (const std::string_view line : lines) {
+    if (ends_with_group && is_divider(line)) break;
+    const std::string_view start = unindented(line);
+    plain.push_back(start.starts_with("| ") || start.starts_with("+ ") ? start.substr(2) : line);
+  }
+  return plain;
+}
+
 // The last traceback of a chain is that of the exception that was raised in the end.
 void read_python_stack(LoggedException& found, StackLines lines) {
   const auto is_frame = [](std::string_view line) { return unindented(line).starts_with("File \""); };
@@ -82,7 +98,7 @@ void read_python_stack(LoggedException& found, StackLines lines) {
     found.type = text_before(*last, ": ");
     found.message = text_after(*last, ": ");
   }
-  for (; end > 0 && !lines[end - 1].starts_with("Traceback "); --end) {
+  for (; end > 0 && !lines[end - 1].contains(kTracebackHead); --end) {
     const std::string_view line = lines[end - 1];
     if (is_frame(line)) add_frame(found, text_after(line, ", in "), text_before(text_after(line, "\""), "\""));
   }
@@ -149,7 +165,9 @@ LoggedException read_stack(std::string_view text) {
     found.type = "panic";
     found.message = text_after(first, ": ");
     read_cpp_frames(found, StackLines(lines).subspan(1));
-  } else if (text.contains("Traceback (most recent call last):")) {
+  } else if (text.contains("Exception Group Traceback ")) {
+    read_python_stack(found, first_of_python_group(lines));
+  } else if (text.contains(kTracebackHead)) {
     read_python_stack(found, lines);
   } else if (text.contains(".go:") && text.contains("\n\t") && !text.contains("\n\tat ")) {
     read_go_stack(found, lines);

@@ -32,6 +32,35 @@ bank.Declined: order 17: no card
             "bank.Declined | order 17: no card | charge (app.py), pay (app.py)");
 }
 
+TEST(LoggedException, reads_the_first_member_of_a_group_of_python) {
+  const std::string group = R"(  + Exception Group Traceback (most recent call last):
+  |   File "/lib/asyncio/taskgroups.py", line 174, in _aexit
+  |     raise BaseExceptionGroup(
+  | ExceptionGroup: unhandled errors in a TaskGroup (2 sub-exceptions)
+  +-+---------------- 1 ----------------
+    | Traceback (most recent call last):
+    |   File "/srv/app.py", line 2, in pay
+    |     cart["card"]
+    | KeyError: 'card'
+    +---------------- 2 ----------------
+    | Traceback (most recent call last):
+    |   File "/srv/app.py", line 3, in ship
+    | ValueError: no address
+    +------------------------------------
+)";
+  EXPECT_EQ(read_from(group), "KeyError | 'card' | pay (app.py)");
+  EXPECT_EQ(read_from("failed", {{"exception.type", "ExceptionGroup"}, {"exception.stacktrace", group}}),
+            "ExceptionGroup | 'card' | pay (app.py)");
+  EXPECT_EQ(read_from(group + R"(
+During handling of the above exception, another exception occurred:
+
+Traceback (most recent call last):
+  File "/srv/app.py", line 9, in main
+RuntimeError: no order
+)"),
+            "RuntimeError | no order | main (app.py)");
+}
+
 TEST(LoggedException, reads_java_dotnet_and_node) {
   EXPECT_EQ(
       read_from("Exception in thread \"main\" java.lang.IllegalStateException: closed\n\tat a.Cart.add(Cart.java:3)"
