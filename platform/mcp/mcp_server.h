@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The server side of the Model Context Protocol (modelcontextprotocol.io), revisions 2024-11-05 to 2025-11-25, with the
+// The server side of the Model Context Protocol (modelcontextprotocol.io), revisions 2024-11-05 to 2026-07-28, with the
 // tools of mcp_tools.h. It keeps no state between messages.
 #pragma once
 

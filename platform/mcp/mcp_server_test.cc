@@ -41,6 +41,27 @@ TEST(Mcp, accepts_a_known_revision_and_otherwise_offers_its_newest) {
   EXPECT_TRUE(agreed("1999-01-01", "2025-11-25"));
 }
 
+std::string stateless_answer(std::string_view method, std::string_view revision = "2026-07-28") {
+  return mcp_answer(fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}","params":{{"name":"get_problems",)"
+                                R"("_meta":{{"io.modelcontextprotocol/protocolVersion":"{}"}}}}}})",
+                                method, revision));
+}
+
+TEST(Mcp, serves_the_stateless_revision_without_a_handshake) {
+  EXPECT_TRUE(stateless_answer("server/discover").contains(R"("supportedVersions":["2026-07-28"])"));
+  for (const std::string_view method : {"server/discover", "tools/list", "tools/call"}) {
+    const std::string answer = stateless_answer(method);
+    EXPECT_TRUE(answer.contains(R"("resultType":"complete")")) << answer;
+    EXPECT_EQ(answer.contains(R"("ttlMs":60000,"cacheScope":"public")"), method != "tools/call") << answer;
+  }
+}
+
+TEST(Mcp, refuses_a_request_of_an_unknown_revision_and_names_its_own) {
+  const std::string answer = stateless_answer("tools/list", "2099-01-01");
+  EXPECT_TRUE(answer.contains("-32022")) << answer;
+  EXPECT_TRUE(answer.contains(R"("data":{"supported":["2026-07-28"],"requested":"2099-01-01"})")) << answer;
+}
+
 TEST(Mcp, turns_arguments_into_an_encoded_request) {
   EXPECT_EQ(tool_answer("search_logs", R"({"text":"a&b","limit":5,"level":null})"),
             tool_text("/api/logs?text=a%26b&limit=5"));

@@ -71,13 +71,16 @@ class McpSdk(unittest.TestCase):
         asyncio.run(ask())
 
     def test_a_tool_says_when_no_platform_runs(self) -> None:
-        async def ask() -> None:
-            async with client_of(self.folder, "legacy") as client:
+        async def ask(mode: str) -> None:
+            async with client_of(self.folder, mode) as client:
+                self.assertIn("get_problems", [tool.name for tool in (await client.list_tools()).tools])
                 result = await client.call_tool("get_problems", {})
                 self.assertTrue(result.is_error)
                 self.assertIn("start `skerry dev`", result.content[0].text)
 
-        asyncio.run(ask())
+        for mode in ("legacy", "2026-07-28"):
+            with self.subTest(mode):
+                asyncio.run(ask(mode))
 
 
 if __name__ == "__main__":
