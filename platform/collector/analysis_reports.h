@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The results of the collector's analyses, as /api/analysis returns them in JSON and `skerry ctl analyze` reads them.
-// docs/operate/on-call.md describes the fields. Times are in milliseconds since the Unix epoch.
+// Times are in milliseconds since the Unix epoch.
 #pragma once
 
 #include <boost/describe/class.hpp>

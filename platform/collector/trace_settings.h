@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The settings under `telemetry.traces` and `telemetry.analysis`. docs/operate/observability.md and analysis.md
-// are the reference.
+// The settings under `telemetry.traces` and `telemetry.analysis`. docs/reference/collector.md is the reference.
 #pragma once
 
 #include <chrono>

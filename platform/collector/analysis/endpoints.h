@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The endpoints under /api/analysis (docs/operate/on-call.md). Each reads its parameters and returns
+// The endpoints under /api/analysis (docs/reference/collector.md). Each reads its parameters and returns
 // JSON, or fails with INVALID_ARGUMENT or NOT_FOUND. They read from disk, so tasks call them through blocking().
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The JSON API for log search, which docs/operate/observability.md describes:
+// The JSON API for log search, which docs/reference/collector.md describes:
 //
 //   GET /api/logs?service=order&level=error&text=timeout&since=15m
 //   GET /api/logs/follow?cursor=...        waits for lines that arrive after a search

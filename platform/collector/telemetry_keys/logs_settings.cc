@@ -39,7 +39,7 @@ void ServiceLogsLimits::declare(Fields& fields) {
 Result<> ServiceLogsLimits::validate() const { return check_logs_quota("quota", quota); }
 
 void ElasticsearchSettings::declare(Fields& fields) {
-  fields.required("url", url, "The URL of the cluster.");
+  fields.required("url", url, "The URL of the cluster. A path and `?pipeline=NAME` are kept.");
   fields.add("index", index, "An index or data stream. `%Y`, `%m` and `%d` stand for the line's date in UTC.");
   fields.add("username", username, "The user for basic authentication.");
   fields.add("password", password, "That user's password.");
@@ -67,14 +67,19 @@ Result<> ElasticsearchSettings::validate() const {
 }
 
 void LogsSettings::declare(Fields& fields) {
-  fields.add("retention", retention, "How long data is kept.");
+  fields.add("retention", retention,
+             "How long lines are kept, from their arrival. They are deleted within 1.25 times that time.");
   fields.add("quota", quota, "The disk space of one service. Beyond it, the service loses its oldest data.");
   fields.add("total_quota", total_quota,
              "The disk space of all services. Beyond it, the largest loses its oldest data.");
   fields.add("services", services, "Other limits for single services.");
-  fields.add("elasticsearch", elasticsearch, "An Elasticsearch or OpenSearch cluster that gets a copy of every line.");
+  fields.add("elasticsearch", elasticsearch,
+             "An Elasticsearch or OpenSearch cluster that gets a copy of every line. Delivery starts with the next "
+             "line. During an outage, lines wait in the store within their quota. A line that the cluster refuses for "
+             "its content is dropped and counted, and every other failure is retried.");
   fields.add("max_services", max_services, "The most services in the store. Those in `services` always have a place.");
-  fields.add("max_line_size", max_line_size, "A longer line is truncated.");
+  fields.add("max_line_size", max_line_size,
+             "A longer line is truncated, and gets the field `log.truncated`. From 256KiB to 1MiB.");
   fields.add("max_query_series", max_query_series, "The most series of a LogQL metric query.");
   if (retention < std::chrono::minutes(1)) fields.refuse("retention", "expected at least 1m");
   if (max_query_series == 0) fields.refuse("max_query_series", "expected at least 1");

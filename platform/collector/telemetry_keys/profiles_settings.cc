@@ -9,9 +9,12 @@ namespace skerry::platform::collector {
 
 void ProfilesSettings::declare(Fields& fields) {
   constexpr std::uint64_t kMinQuota = 1024 * 1024;
-  fields.add("enabled", enabled, "Keeps taking CPU and heap profiles of all registered instances.");
-  fields.add("interval", interval, "How much time one profile covers.");
-  fields.add("cpu_rate", cpu_rate, "Samples per second of processor time.");
+  fields.add("enabled", enabled,
+             "Keeps taking CPU and heap profiles of all registered instances. This costs a service about 3% of its "
+             "processor time.");
+  fields.add("interval", interval,
+             "How much time one profile covers. From 1s to 10m. An instance that stops loses the profile in progress.");
+  fields.add("cpu_rate", cpu_rate, "Samples per second of processor time. At most 250.");
   fields.add("retention", retention, "How long data is kept.");
   fields.add("quota", quota, "The disk space of one service. Beyond it, the service loses its oldest data.");
   fields.add("total_quota", total_quota,

@@ -24,21 +24,28 @@ Result<> check_trace_retention(std::optional<std::chrono::milliseconds> retentio
 }  // namespace
 
 void ServiceTraceSettings::declare(Fields& fields) {
-  fields.add("retention", retention, "How long data is kept.");
-  fields.add("quota", quota, "The disk space of one service. Beyond it, the service loses its oldest data.");
+  fields.add("retention", retention, "How long this service's spans are kept.");
+  fields.add("quota", quota, "The disk space of this service.");
   fields.check(check_trace_retention(retention));
   fields.check(check_trace_quota("quota", quota));
 }
 
 void TraceSettings::declare(Fields& fields) {
-  fields.add("retention", retention, "How long data is kept.");
-  fields.add("quota", quota, "The disk space of one service. Beyond it, the service loses its oldest data.");
+  fields.add("retention", retention, "How long spans are kept, from their arrival. Defaults to 7d.");
+  fields.add("quota", quota,
+             "The disk space of one service. Beyond it, the service loses its oldest data. Defaults to 2GiB, which "
+             "holds about 7 million spans.");
   fields.add("total_quota", total_quota,
-             "The disk space of all services. Beyond it, the largest loses its oldest data.");
-  fields.add("min_free_space", min_free_space, "While the disk has less free space, new spans replace old ones.");
-  fields.add("max_services", max_services, "The most services in the store. Those in `services` always have a place.");
-  fields.add("max_spans_per_trace", max_spans_per_trace, "The most spans of one trace that a query returns.");
-  fields.add("max_span_size", max_span_size, "A larger span is rejected.");
+             "The disk space of all services. Beyond it, the largest loses its oldest data. Defaults to 8GiB.");
+  fields.add("min_free_space", min_free_space,
+             "While the disk has less free space, new spans replace old ones. Defaults to `telemetry.min_free_space`.");
+  fields.add("max_services", max_services,
+             "The most services in the store. Those in `services` always have a place. Defaults to 256. A further one "
+             "replaces a service that has been idle for an hour, or is rejected.");
+  fields.add(
+      "max_spans_per_trace", max_spans_per_trace,
+      "The most spans of one trace that a query returns. Defaults to 20000, and may be up to 500000. All are stored.");
+  fields.add("max_span_size", max_span_size, "A larger span is rejected. From 1KiB to 2MiB; defaults to 128KiB.");
   fields.add("services", services, "Other limits for single services.");
   fields.check(check_trace_retention(retention));
   fields.check(check_trace_quota("quota", quota));
@@ -71,8 +78,10 @@ void SpanMetricsSettings::declare(Fields& fields) {
   fields.add("enabled", enabled, "Whether metrics are derived from spans.");
   fields.add("interval", interval, "The time between their samples.");
   fields.add("idle_timeout", idle_timeout, "The series of an operation end after this long without a span.");
-  fields.add("max_operations", max_operations, "The most operations of one service. Further ones count as `other`.");
-  fields.add("max_total_operations", max_total_operations, "The most operations of all services.");
+  fields.add("max_operations", max_operations,
+             "The most combinations of span name, kind and status in one service. Further ones count as `other`.");
+  fields.add("max_total_operations", max_total_operations,
+             "The most operations of all services. The project's own services are always measured.");
   fields.add("max_edges", max_edges, "The most edges in the service graph.");
   fields.add("max_peers", max_peers, "The most peers of one service. Further external ones count as `other`.");
   fields.add("native_histograms", native_histograms, "Whether the durations are also stored as native histograms.");
@@ -94,9 +103,12 @@ Result<> SpanMetricsSettings::validate() const {
 }
 
 void AnomalySettings::declare(Fields& fields) {
-  fields.add("annotate", annotate, "Whether the highest scores of each window are recorded as annotations.");
-  fields.add("window", window, "The period that is compared with the baseline.");
-  fields.add("baseline", baseline, "The time before the window that counts as normal. Defaults to 30 windows.");
+  fields.add("annotate", annotate,
+             "Whether up to ten scores of 6 or more are recorded after each window, as `skerry_anomaly_score`.");
+  fields.add("window", window,
+             "The period that is compared with the baseline. Keep it at least four times the scrape interval.");
+  fields.add("baseline", baseline,
+             "The time before the window that counts as normal: 5 to 120 windows, by default 30.");
 }
 
 Result<> AnomalySettings::validate() const {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads OpenTelemetry's standard OTEL_* environment variables (docs/build/telemetry.md). An unsupported value is
+// Reads OpenTelemetry's standard OTEL_* environment variables (docs/reference/collector.md). An unsupported value is
 // ignored with a warning, because the same variables are often set for programs that use other SDKs.
 //
 //   const Settings settings = co_await read_settings("https://collector:4317", process_variable);

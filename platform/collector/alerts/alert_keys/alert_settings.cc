@@ -74,8 +74,14 @@ void check_route_names(const AlertRoute& route, const std::string& path, const s
 }  // namespace
 
 void Slo::declare(Fields& fields) {
-  fields.add("availability", availability, "The percentage of requests that must succeed.");
-  fields.add("latency", latency, "The time within which `latency_target` percent of the requests must end.");
+  fields.add(
+      "availability", availability,
+      "The percentage of requests that must succeed. Failures are HTTP 5xx, missing responses, and the gRPC codes "
+      "UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE and DATA_LOSS. Health checks do not count.");
+  fields.add("latency", latency,
+             "The time within which `latency_target` percent of the requests must end. From 1ms to 10s. Counts are "
+             "exact for 1, 2.5 or 5 times a power of ten, and otherwise interpolated. A stream of server-sent events "
+             "counts as one slow request.");
   fields.add("latency_target", latency_target, "The percentage of requests that must meet `latency`.");
   constexpr std::string_view kPercent = "expected a percentage of at least 50 and below 100, such as 99.9";
   const auto is_percent = [](double value) { return value >= 50 && value < 100; };
@@ -109,7 +115,9 @@ std::vector<MonitoredService> read_monitored_services(const SettingValue& servic
 void BurnRateWindow::declare(Fields& fields) {
   fields.required("long", long_, "The window that shows that much of the error budget is spent.");
   fields.required("short", short_, "The window that shows that it is still being spent.");
-  fields.required("factor", factor, "How many times too fast both windows must spend the budget.");
+  fields.required("factor", factor,
+                  "How many times too fast both windows must spend the budget. The resulting share of bad requests is "
+                  "never above 90%.");
   fields.add("for", for_, "How long they must do so before the alert fires.");
   fields.add("severity", severity, "The alert's label `severity`.");
   if (short_ > long_) fields.refuse("short", "expected at most the length of the long window");
@@ -128,14 +136,22 @@ std::vector<BurnRateWindow> default_burn_rate_windows() {
 }
 
 void GeneratedRuleSettings::declare(Fields& fields) {
-  fields.add("enabled", enabled, "Whether rules are generated for the services.");
-  fields.add("down_for", down_for, "How long a service must be without a reachable instance.");
+  fields.add("enabled", enabled,
+             "Whether rules are generated for the services. To edit them, save the output of `skerry rules print` as a "
+             "rule file and set this to false.");
+  fields.add("down_for", down_for,
+             "How long a service must be without a reachable instance. The platform's alerts wait as long.");
   fields.add("absent_for", absent_for, "How long a service with objectives must be without request metrics.");
   fields.add("rate_window", rate_window, "The range of `rate()`, which must hold at least two scrapes.");
   fields.add("min_requests", min_requests, "The requests that the long window must hold before an alert fires.");
   fields.add("min_bad_requests", min_bad_requests, "The failed or slow requests that it must hold.");
-  fields.add("windows", windows, "The burn rates that fire alerts. The default suits a budget of 30 days.");
-  fields.add("platform", platform, "Also alerts on the platform's troubles, such as expiring certificates.");
+  fields.add(
+      "windows", windows,
+      "The burn rates that fire alerts. The default suits a budget of 30 days. It has the factor 14.4 over 1h and 5m, "
+      "and 6 over 6h and 30m, both critical; and 3 over 1d and 2h, and 1 over 3d and 6h, both warnings.");
+  fields.add("platform", platform,
+             "Also alerts on the platform's troubles, such as dropped data, stuck outboxes and consumers, and expiring "
+             "certificates. `skerry rules print` lists them.");
   fields.add("max_outbox_age", max_outbox_age, "How long an event may wait in an outbox, or for its consumer.");
   std::set<std::chrono::milliseconds> lengths;
   for (const BurnRateWindow& window : windows) {
@@ -147,11 +163,16 @@ void GeneratedRuleSettings::declare(Fields& fields) {
 }
 
 void ProblemSettings::declare(Fields& fields) {
-  fields.add("enabled", enabled, "Whether the receivers get the problems that last.");
-  fields.add("for", for_, "How long a problem must last before it is sent.");
+  fields.add("enabled", enabled,
+             "Whether the receivers get the problems that last. It needs a receiver or an Alertmanager. If no "
+             "dashboard looks for problems for five minutes, the collector raises `ProblemsUnwatched`.");
+  fields.add("for", for_,
+             "How long a problem must last before it is sent. An incident ends after twice this time without problems, "
+             "and others can join it for six times this time.");
   fields.add("notice_for", notice_for, "The same for a warning that nobody feels yet, such as outdated secrets.");
   fields.add("interval", interval, "How often the dashboard looks for problems.");
-  fields.add("dashboard_url", dashboard_url, "The dashboard as the readers of notifications reach it.");
+  fields.add("dashboard_url", dashboard_url,
+             "The dashboard as the readers of notifications reach it. Defaults to its listen address.");
   fields.add("ignore", ignore,
              "The beginnings of the IDs of problems that are never sent, such as `slow/chat/GET /poll`.");
   for (const std::string& start : ignore) {
@@ -169,12 +190,19 @@ void AlertRoute::declare(Fields& fields) {
   fields.name("alert_route");
   fields.add("receiver", receiver, "The name of the receiver that gets the alerts.");
   fields.add("matchers", matchers, "The conditions on an alert's labels, such as `severity=critical`.");
-  fields.add("group_by", group_by, "The labels that the alerts of one notification share; `...` stands for all.");
-  fields.add("group_wait", group_wait, "How long a new group waits for further alerts.");
-  fields.add("group_interval", group_interval, "The time between notifications about a group that changes.");
-  fields.add("repeat_interval", repeat_interval, "The time between notifications about a group that stays the same.");
+  fields.add("group_by", group_by,
+             "The labels that the alerts of one notification share; `...` stands for all. Defaults to `[alertname, "
+             "service]`.");
+  fields.add("group_wait", group_wait,
+             "How long a new group waits for further alerts. Defaults to 30s. Incidents do not wait.");
+  fields.add("group_interval", group_interval,
+             "The time between notifications about a group that changes. Defaults to 5m.");
+  fields.add("repeat_interval", repeat_interval,
+             "The time between notifications about a group that stays the same. Defaults to 4h.");
   fields.add("continue", continue_, "Whether a matching alert also tries the following routes.");
-  fields.add("mute_time_intervals", mute_time_intervals, "The `time_intervals` during which the route sends nothing.");
+  fields.add("mute_time_intervals", mute_time_intervals,
+             "The `time_intervals` during which the route sends nothing. It still takes its alerts from the routes "
+             "that follow. The top route cannot have times.");
   fields.add("active_time_intervals", active_time_intervals, "The `time_intervals` outside which it sends nothing.");
   const SettingValue inner =
       fields.custom("routes", "Routes for some of these alerts. They inherit what they do not set, except for times.");
@@ -233,7 +261,9 @@ void WebhookSettings::declare(Fields& fields) {
 Result<> WebhookSettings::validate() const { return check_receiver_url("url", url.value); }
 
 void SlackSettings::declare(Fields& fields) {
-  fields.required("api_url", api_url, "The URL of the incoming webhook.");
+  fields.required(
+      "api_url", api_url,
+      "The URL of an incoming webhook, or that of `chat.postMessage` with the bot's token in `http_config`.");
   fields.add("channel", channel, "A channel other than the webhook's own.");
   add_message_key(fields, "title", message.title, "A template for the title.");
   add_message_key(fields, "text", message.text, "A template for the text.");
@@ -264,7 +294,7 @@ void AlertmanagerSettings::declare(Fields& fields) {
 Result<> AlertmanagerSettings::validate() const { return check_receiver_url("url", url.value); }
 
 void PagerDutySettings::declare(Fields& fields) {
-  fields.required("url", url, "The URL of the Events API.");
+  fields.required("url", url, "The URL of the Events API, usually `https://events.pagerduty.com/v2/enqueue`.");
   fields.required("routing_key", routing_key, "The key of the integration.");
   add_message_key(fields, "description", message.title, "A template for the incident's summary.");
   add_message_key(fields, "text", message.text, "A template for its details.");
@@ -289,7 +319,7 @@ void EmailSettings::declare(Fields& fields) {
   add_message_key(fields, "text", message.text, "A template for the plain text.");
   add_message_key(fields, "html", message.html, "A template for an HTML version beside it.");
   fields.add("hello", hello, "The host name that the collector gives to that server.");
-  fields.add("auth_username", auth_username, "The user to log in as.");
+  fields.add("auth_username", auth_username, "The user to log in as, with PLAIN or LOGIN. There is no OAuth.");
   fields.add("auth_password", auth_password, "That user's password.");
   fields.add("require_tls", require_tls, "Whether to use STARTTLS.");
   fields.add("force_implicit_tls", force_implicit_tls,
@@ -319,14 +349,16 @@ Result<> EmailSettings::validate() const {
 }
 
 void AlertReceiver::declare(Fields& fields) {
-  fields.required("name", name, "The name that routes use.");
+  fields.required("name", name, "The name that routes use. A receiver without destinations discards its alerts.");
   fields.add("webhook_configs", webhook_configs, "Endpoints that take Alertmanager's webhook format.");
   fields.add("email_configs", email_configs, "Recipients of mail.");
   fields.add("slack_configs", slack_configs, "Channels in Slack.");
-  fields.add("pagerduty_configs", pagerduty_configs, "Services in PagerDuty.");
-  fields.add("dingtalk_configs", dingtalk_configs, "Group bots of DingTalk.");
-  fields.add("feishu_configs", feishu_configs, "Group bots of Feishu.");
-  fields.add("wecom_configs", wecom_configs, "Group bots of WeCom.");
+  fields.add("pagerduty_configs", pagerduty_configs,
+             "Services in PagerDuty. Each group of alerts becomes one incident.");
+  fields.add("dingtalk_configs", dingtalk_configs, "Group bots of DingTalk. Each gets at most 20 messages a minute.");
+  fields.add("feishu_configs", feishu_configs, "Group bots of Feishu or Lark.");
+  fields.add("wecom_configs", wecom_configs,
+             "Group bots of WeCom. Each gets at most 20 messages a minute, of 4096 bytes, or 2048 with `mention`.");
   if (name.empty()) fields.refuse("name", "this field is required");
   if (std::ranges::any_of(wecom_configs, [](const ChatBotSettings& bot) { return !bot.secret.value.empty(); })) {
     fields.refuse("wecom_configs", "WeCom's bots have no secret; the key is part of the url");
@@ -334,8 +366,12 @@ void AlertReceiver::declare(Fields& fields) {
 }
 
 void AlertSettings::declare(Fields& fields) {
-  fields.add("rule_files", rule_files, "Prometheus rule files, as paths or shell patterns.");
-  fields.add("log_rule_files", log_rule_files, "Rule files whose expressions are LogQL, as for Loki's ruler.");
+  fields.add("rule_files", rule_files,
+             "Prometheus rule files, as paths or shell patterns. Each may have 1MiB. Changes apply within seconds, and "
+             "a file that becomes invalid keeps its last valid rules.");
+  fields.add("log_rule_files", log_rule_files,
+             "Rule files whose expressions are LogQL, as for Loki's ruler. Each evaluation reads its whole range, so "
+             "name a service or a level. For late lines, set the group's `query_offset`.");
   fields.add("evaluation_interval", evaluation_interval, "How often rules are evaluated.");
   fields.add("external_labels", external_labels, "Labels that are added to every alert.");
   fields.add("external_url", external_url, "The query port as the readers of notifications reach it.");
@@ -344,11 +380,17 @@ void AlertSettings::declare(Fields& fields) {
   fields.add("problems", problems, "Whether and when the problems of the dashboard's first page are sent.");
   fields.add("route", route, "Which receiver gets which alerts, and how they are grouped.");
   fields.add("inhibit_rules", inhibit_rules, "Mute some alerts while others fire.");
-  fields.add("receivers", receivers, "Where notifications go.");
-  fields.add("templates", templates, "Files that define templates for messages, as paths or shell patterns.");
+  fields.add("receivers", receivers, "Where notifications go. Without any, alerts are logged.");
+  fields.add("templates", templates,
+             "Files that define templates for messages, as paths or shell patterns. They are read at the start. A "
+             "definition `KIND.default.KEY`, such as `slack.default.text`, applies to all receivers of that kind.");
   fields.add("time_intervals", time_intervals, "Named times at which routes are muted or active.");
-  fields.add("alertmanagers", alertmanagers, "External Alertmanagers, which get the alerts too.");
-  fields.add("max_alerts", max_alerts, "The most firing and recently resolved alerts.");
+  fields.add("alertmanagers", alertmanagers,
+             "External Alertmanagers, which get the alerts too. They apply their own routes and silences. Only a "
+             "generated alert that an incident explains is held back.");
+  fields.add("max_alerts", max_alerts,
+             "The most firing and recently resolved alerts. Names with fewer than 100 alerts share a reserve of 2000. "
+             "Further alerts are dropped.");
   fields.add("max_concurrent_groups", max_concurrent_groups,
              "The groups of the rule files that are evaluated at once.");
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The JSON API for lists of traces with their outcomes, which docs/operate/observability.md describes:
+// The JSON API for lists of traces with their outcomes, which docs/reference/collector.md describes:
 //
 //   GET /api/requests?status=5xx&text=timeout&since=1h
 //   GET /api/requests/{trace_id}
