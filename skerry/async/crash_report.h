@@ -16,7 +16,9 @@
 namespace skerry {
 
 /// Enables crash reports for the whole process. Idempotent. Stack overflows are reported for the calling thread and for
-/// runtime threads.
+/// runtime threads. A report has the innermost 64 awaiters of a task, and 16 enclosing scopes; an awaiter's line is
+/// where its function starts. Coroutines called from a corrupt frame, or one above 128 KiB, may be missing. A function
+/// passed to blocking() runs outside its task, so look for that task among the live ones.
 void report_crashes();
 
 namespace internal {

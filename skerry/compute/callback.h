@@ -4,6 +4,9 @@
 // own worker. The callback may come after the task has given up, so it must own what it uses.
 //
 //   Quote quote = co_await from_callback<Quote>([&](Completer<Quote> done) { feed.request("ACME", done); });
+//
+// A task can also await another library's awaiter, if its await_suspend takes a plain std::coroutine_handle<>. The task
+// returns to its worker afterwards, but cannot be cancelled meanwhile.
 #pragma once
 
 #include <chrono>

@@ -54,7 +54,8 @@ template <class T>
 struct ResourceOptions {
   /// Gets each version before any request does, to fill caches or to check an answer. An error rejects the version.
   std::function<Task<>(std::shared_ptr<T>)> warm_up = nullptr;
-  /// The limit for a load with its warm-up.
+  /// The limit for a load with its warm-up. During the start, /health fails SKERRY_START_TIMEOUT after the sum of these
+  /// limits.
   std::chrono::milliseconds load_timeout = std::chrono::minutes(30);
   /// How long a load waits for the last users of the version before the current one.
   std::chrono::milliseconds release_timeout = std::chrono::minutes(1);

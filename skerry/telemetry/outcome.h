@@ -15,9 +15,6 @@
 
 namespace skerry::telemetry {
 
-/// A trace's outcome is that of its span that ended last and has one. Sagas set it themselves, and other SDKs set the
-/// attributes `skerry.outcome` and `skerry.outcome.reason`.
-///
 /// Sets the outcome, a word from a small set such as "completed", and its reason unless that is empty. Does not change
 /// the span's status.
 inline void set_outcome(Span& span, std::string_view outcome, std::string_view reason = {}) {
