@@ -114,6 +114,11 @@ class Mail(Alerting):
         wait_until("both recipients", lambda: sum(len(mail.rcpt_tos) for mail in self.mailbox.envelopes) >= 2)
         self.assertEqual([mail.rcpt_tos for mail in self.mailbox.envelopes], [["ops@shop.test"], ["full@shop.test"]])
 
+    def test_a_refused_recipient_is_a_failure_and_the_others_get_one_mail(self) -> None:
+        collector = self.notify(self.starttls())
+        collector.wait_for("(?s)(cannot deliver a notification.*gone@shop.test.*){2}")
+        self.assert_delivered()
+
     def test_a_wrong_password_is_logged_without_it(self) -> None:
         collector = self.notify(self.starttls(), auth_password="private-mistake")
         collector.wait_for("refused the user or password: 535")

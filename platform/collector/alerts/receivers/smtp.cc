@@ -12,7 +12,6 @@
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/net/stream.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {
@@ -51,7 +50,6 @@ class SmtpSession {
     const std::string sender = mail_addresses({settings_.from})->front();
     co_await expect("MAIL FROM:<" + sender + ">", "the sender", 250);
     const std::vector<std::string> recipients = mail_addresses(settings_.to).value();
-    std::size_t refused = 0;
     std::vector<std::string> accepted;
     Result<> outcome;
     for (const std::string& recipient : recipients) {
@@ -62,12 +60,10 @@ class SmtpSession {
         accepted.push_back(recipient);
         continue;
       }
-      if (reply.error().code() == Code::kUnavailable) {
-        if (outcome) outcome = fail(reply.error());
-        continue;
-      }
-      if (reply.error().code() != Code::kFailedPrecondition || ++refused == recipients.size()) co_await reply.error();
-      log::warning("a recipient of alerts is skipped", {{"error", reply.error().message()}});
+      const bool is_deferred = reply.error().code() == Code::kUnavailable;
+      if (!is_deferred && reply.error().code() != Code::kFailedPrecondition) co_await reply.error();
+      // A deferral wins over a refusal, because it earns further attempts.
+      if (outcome || is_deferred) outcome = fail(reply.error());
     }
     if (!accepted.empty()) {
       co_await expect("DATA", "the message", 354);

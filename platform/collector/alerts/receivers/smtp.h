@@ -30,8 +30,8 @@ struct SmtpReply {
 Result<std::optional<SmtpReply>> parse_smtp_reply(std::string_view input);
 
 /// Sends a message from mail_message() over a new connection. Fails with UNAVAILABLE for a network error or a 4xx
-/// reply, and with FAILED_PRECONDITION for a 5xx reply. A recipient that the server refuses for good is logged and
-/// skipped, unless all are. One that it defers fails the call, after the others have got the message. Skips the
+/// reply, and with FAILED_PRECONDITION for a 5xx reply. A recipient that the server refuses or defers fails the
+/// call, after the others have got the message. Skips the
 /// recipients in `reached`, and adds those that get the message. There is no built-in timeout.
 Task<> send_mail(EmailSettings settings, std::shared_ptr<net::TlsClient> tls, std::string message,
                  std::set<std::string>* reached);
