@@ -21,6 +21,10 @@ Task<std::unique_ptr<ProfilesPart>> ProfilesPart::open(std::filesystem::path dir
                                                        std::vector<std::string> kept_services,
                                                        std::shared_ptr<discovery::Directory> instances) {
   const ProfilesSettings& own = settings->profiles;
+  if (own.enabled && instances == nullptr) {
+    co_return Error::failed_precondition(
+        "telemetry.profiles is enabled, but this collector follows no registry; start it with --etcd URL");
+  }
   StorageLimits limits{.retention = own.retention,
                        .service_quota_bytes = own.quota.value,
                        .total_quota_bytes = own.total_quota.value,
@@ -30,11 +34,7 @@ Task<std::unique_ptr<ProfilesPart>> ProfilesPart::open(std::filesystem::path dir
   for (const std::string& name : kept_services) limits.services.try_emplace(name);
   auto part = std::make_unique<ProfilesPart>();
   part->store_ = co_await blocking([&] { return ProfileStore::open(part->disk_, directory.string(), limits); });
-  if (own.enabled && instances == nullptr) {
-    log::warning("telemetry.profiles is enabled, but this collector follows no registry; start it with --etcd URL");
-  } else if (own.enabled) {
-    part->recorder_.emplace(*part->store_, own, std::move(instances));
-  }
+  if (own.enabled) part->recorder_.emplace(*part->store_, own, std::move(instances));
   part->api_.emplace(*part->store_, part->recorder_.has_value());
   part->metrics_.push_back(telemetry::current().metrics().gauge_callback(
       "skerry_collector_profile_bytes", "Size of the profile store on disk, in bytes", {},
