@@ -13,6 +13,7 @@
 #include "platform/backup/store_id.h"
 #include "platform/supervisor/dev_settings.h"
 #include "platform/supervisor/host_mode.h"
+#include "platform/supervisor/launch_plan.h"
 #include "skerry/base/internal/url_parts.h"
 #include "skerry/http/uri.h"
 #include "skerry/sql/options.h"
@@ -57,7 +58,7 @@ Store local_store(const Path& data, const Path& path, const std::string& role, c
 
 // The file has the name that the program gives its Service, which the project file need not repeat.
 Path database_in(const Path& data, const Path& folder, const ServiceEntry& service, const Store& known) {
-  Path usual = folder / (service.own_name() + ".db");
+  Path usual = folder / (service.stored_name() + ".db");
   if (has_data(usual) || !service.command.empty()) return usual;
   if (known.is_local() && known.holds_data) {
     Path same = folder / Path(known.name).filename();
@@ -87,7 +88,8 @@ struct StoreSurvey {
 
   void add_service(const ServiceEntry& service) {
     const auto [base, own_data, database, variables] = storage_of(settings, service);
-    const std::string role = kDatabaseRole + service.name;
+    const std::string& name = name_in_roles(service);
+    const std::string role = kDatabaseRole + name;
     if (const sql::Engine engine = sql::engine_of(database); engine != sql::Engine::kSqlite) {
       found[role] = server_store(engine == sql::Engine::kPostgres ? "PostgreSQL" : "MySQL", database, variables);
     } else if (database.contains("://") || database.contains("password=")) {
@@ -96,11 +98,11 @@ struct StoreSurvey {
       add(role, database.empty() ? database_in(settings.data, base / own_data, service, known[role]) : base / database);
     }
     add("the release history of " + service.name, settings.data / kReleasesFolder / service.name);
-    if (!own_data.empty()) add(kFolderRole + service.name, base / own_data);
+    if (!own_data.empty()) add(kFolderRole + name, base / own_data);
     for (std::uint32_t slot = 0; slot < service.slots; ++slot)
-      add(slot_role(service.name, slot), base / own_data / fmt::format("slot-{}", slot));
+      add(slot_role(name, slot), base / own_data / fmt::format("slot-{}", slot));
     // Another number leaves the data of some keys in a slot that no longer owns them.
-    if (const std::string slots = "the number of slots of " + service.name; service.slots > 0 || known.contains(slots))
+    if (const std::string slots = "the number of slots of " + name; service.slots > 0 || known.contains(slots))
       found[slots] = {.engine = std::to_string(service.slots)};
   }
 };
@@ -125,6 +127,10 @@ std::optional<StoreChange> change_of(const Path& data, const std::string& role, 
 }
 
 }  // namespace
+
+const std::string& name_in_roles(const ServiceEntry& service) {
+  return service.release_of.empty() ? service.stored_name() : service.name;
+}
 
 std::string slot_role(std::string_view service, std::uint32_t slot) {
   return fmt::format("{}slot {} of {}", kFolderRole, slot, service);
@@ -219,11 +225,39 @@ std::vector<StoreChange> compare_stores(const Path& data, const StoreMap& known,
       return one.first.starts_with(kind) && !known.contains(one.first) && !one.second.holds_data;
     });
     if (newcomer == found.end()) continue;
-    changes.push_back(
-        {role, fmt::format("{} ({}) is left behind and {} is new, as when a service is renamed without its folder",
-                           role, store.name, newcomer->first)});
+    changes.push_back({role, fmt::format("{} ({}) is left behind and {} is new", role, store.name, newcomer->first)});
   }
   return changes;
+}
+
+std::vector<std::string> find_renamings(const DevSettings& settings, const StoreMap& known) {
+  const std::vector<ServiceEntry>& services = settings.project.services;
+  std::vector<std::string> renamings;
+  for (const auto& [role, database] : known) {
+    if (!role.starts_with(kDatabaseRole) || database.is_unused) continue;
+    const std::string left = role.substr(std::string_view(kDatabaseRole).size());
+    if (std::ranges::count(services, left, name_in_roles) > 0) continue;
+    const auto folder = known.find(kFolderRole + left);
+    // A release has the folder of its service, and leaves nothing behind.
+    const auto has_its_folder = [&](const ServiceEntry& service) {
+      const auto other = known.find(kFolderRole + name_in_roles(service));
+      return other != known.end() && other->second.name == folder->second.name;
+    };
+    if (folder != known.end() && std::ranges::any_of(services, has_its_folder)) continue;
+    for (const ServiceEntry& joined : services) {
+      if (!joined.release_of.empty() || known.contains(kDatabaseRole + joined.stored_name())) continue;
+      // The library derives the schema and the consumer group from the name, and only the broker knows of the group.
+      const bool loses_by_name = registers_itself(joined) && (database.holds_data || settings.options.is_production);
+      const bool loses_files =
+          folder != known.end() && folder->second.holds_data && has_data(settings.data / folder->second.name);
+      if (!loses_by_name && !loses_files) continue;
+      renamings.push_back(fmt::format(
+          "{0} leaves the project and {1} joins it without the data and the consumer groups of {0} (if that is a "
+          "renaming, give it `data_name: {0}`)",
+          left, joined.name));
+    }
+  }
+  return renamings;
 }
 
 void carry_over(const Path& data, const StoreMap& known, StoreMap& found) {

@@ -43,6 +43,8 @@ BOOST_DESCRIBE_STRUCT(Store, (), (engine, name, hosts, id, holds_data, is_unused
 using StoreMap = std::map<std::string, Store>;
 inline constexpr const char* kDatabaseRole = "the database of ";
 inline constexpr const char* kFolderRole = "the folder of ";
+/// What follows these for a service: the name that a renaming does not change.
+const std::string& name_in_roles(const ServiceEntry& service);
 std::string slot_role(std::string_view service, std::uint32_t slot);
 
 /// `address` is a URL, or a list of hosts or URLs. For PostgreSQL, the `variables` fill its gaps as they do in libpq.
@@ -64,6 +66,9 @@ struct StoreChange {
 
 /// The changes that leave data behind. Blocks.
 std::vector<StoreChange> compare_stores(const Path& data, const StoreMap& known, const StoreMap& found);
+/// A sentence for each service that leaves the project while another one joins it, if the newcomer may be the same
+/// service under a name that finds none of its data.
+std::vector<std::string> find_renamings(const DevSettings& settings, const StoreMap& known);
 /// Adds to `found` what must not be forgotten of `known`, once the changes are accepted. Blocks.
 void carry_over(const Path& data, const StoreMap& known, StoreMap& found);
 

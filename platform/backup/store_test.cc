@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "platform/supervisor/dev_settings.h"
+
 namespace skerry::platform::backup {
 namespace {
 
@@ -38,6 +40,23 @@ TEST(Store, differs_by_host_port_database_and_schema) {
   for (const char* url : {"x://b/shop", "x://a:5433/shop", "x://a/test", "x://a/shop?options=-csearch_path%3Dold",
                           "x://a/shop?database-prefix=test_"})
     EXPECT_FALSE(is_same_address("x://a/shop", url)) << url;
+}
+
+TEST(Store, a_program_that_replaces_another_may_be_a_renaming_unless_it_keeps_the_data_name) {
+  StoreMap known{{"the database of ledger", {.engine = "PostgreSQL", .holds_data = true}},
+                 {"the folder of ledger", {.name = "services/ledger"}}};
+  DevSettings settings;
+  ServiceEntry& service = settings.project.services.emplace_back();
+  service.name = service.program = "books";
+  ASSERT_EQ(find_renamings(settings, known).size(), 1U);
+  EXPECT_TRUE(find_renamings(settings, known).front().contains("`data_name: ledger`"));
+  // Without a database, it still has a consumer group.
+  known["the database of ledger"] = {.name = "services/ledger/ledger.db"};
+  EXPECT_TRUE(find_renamings(settings, known).empty());
+  settings.options.is_production = true;
+  EXPECT_EQ(find_renamings(settings, known).size(), 1U);
+  service.data_name = "ledger";
+  EXPECT_TRUE(find_renamings(settings, known).empty());
 }
 
 }  // namespace

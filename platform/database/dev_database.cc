@@ -52,7 +52,7 @@ std::string_view selector_in(std::string_view name, std::string_view key) {
 
 DevDatabase locate(const DevSettings& settings, const ServiceEntry& service, const backup::StoreMap& stores,
                    const std::string& chosen_schema) {
-  const backup::Store& store = stores.at(backup::kDatabaseRole + service.name);
+  const backup::Store& store = stores.at(backup::kDatabaseRole + backup::name_in_roles(service));
   const backup::ServiceStorage storage = backup::storage_of(settings, service);
   DevDatabase found{.service = service.name,
                     .data = settings.data,
@@ -66,7 +66,7 @@ DevDatabase locate(const DevSettings& settings, const ServiceEntry& service, con
   found.url = storage.database;
   found.server = store;
   found.server.name = store.name.substr(0, store.name.find('?'));
-  const std::string name = chosen_schema.empty() ? service.own_name() : chosen_schema;
+  const std::string name = chosen_schema.empty() ? service.stored_name() : chosen_schema;
   std::string named;
   if (found.engine == sql::Engine::kMysql) {
     named = std::exchange(found.server.name, "");
@@ -78,7 +78,7 @@ DevDatabase locate(const DevSettings& settings, const ServiceEntry& service, con
     found.schema = name;
   }
   if (!named.empty()) found.schema = named;
-  found.is_own = named.empty() && name == service.own_name();
+  found.is_own = named.empty() && name == service.stored_name();
   return found;
 }
 
@@ -197,11 +197,12 @@ Result<DevDatabase> find_dev_database(const DevSettings& settings, const std::st
         settings.data.string()));
   }
   const backup::StoreMap stores = backup::observe_stores(settings, identity->stores);
-  const backup::Store& store = stores.at(backup::kDatabaseRole + service);
+  const std::string& holder = backup::name_in_roles(*entry);
+  const backup::Store& store = stores.at(backup::kDatabaseRole + holder);
   DevDatabase found = locate(settings, *entry, stores, schema);
-  Result<> checked = check_last_used(service, identity->stores, store);
+  Result<> checked = check_last_used(holder, identity->stores, store);
   if (checked) checked = store.is_local() ? check_file(found) : check_server(found, store);
-  if (checked && !store.is_local()) found.server.id = identity->stores.at(backup::kDatabaseRole + service).id;
+  if (checked && !store.is_local()) found.server.id = identity->stores.at(backup::kDatabaseRole + holder).id;
   if (checked) checked = check_unused_by_run(found);
   if (!checked) return fail(std::move(checked));
   for (const ServiceEntry& other : all) {

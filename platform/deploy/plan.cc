@@ -88,6 +88,10 @@ Result<> check_deployable(const Plan& plan) {
           "begin with skerry- are the platform's",
           service.name, kMaxObjectNameBytes));
     }
+    if (!service.data_name.empty() && (service.slots > 0 || !is_object_name(service.data_name))) {
+      return fail(Error::invalid_argument("{} would not find the volumes of {} on Kubernetes; give it that name again",
+                                          service.name, service.data_name));
+    }
     if (const std::string_view owner = owner_of_name(plan, service.name); !owner.empty())
       return fail(Error::invalid_argument("rename the service {}: {} has that name", service.name, owner));
   }

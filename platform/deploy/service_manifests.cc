@@ -39,6 +39,7 @@ void set_library_variables(Plan& plan, const ServiceEntry& service, Pod& pod) {
   // The default is one worker for each processor of the node.
   pod.set("SKERRY_WORKERS", "2");
   pod.set("SKERRY_DATA", "/data");
+  pod.set("SKERRY_DATA_NAME", service.data_name);
   if (!service.release_of.empty()) pod.set("SKERRY_REGISTER_AS", service.name);
   pod.set_registry();
   pod.set("SKERRY_SERVICE_VERSION", service.version);
@@ -169,10 +170,10 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   const bool has_volume = keeps_files(plan, service);
   std::uint32_t replicas = service.scale ? std::max(service.scale->min, 1U) : service.instances;
   if (has_volume) {
-    plan.add("v1", "PersistentVolumeClaim", service.name,
+    plan.add("v1", "PersistentVolumeClaim", service.stored_name(),
              from_pattern("{spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: $0}}}}",
                           plan.options.volume_size));
-    pod.mount("data", "/data", from_pattern("{persistentVolumeClaim: {claimName: $0}}", service.name));
+    pod.mount("data", "/data", from_pattern("{persistentVolumeClaim: {claimName: $0}}", service.stored_name()));
     if ((service.scale ? service.scale->max : replicas) > 1) {
       plan.warnings.insert(service.name + " gets one pod, because pods cannot share SQLite; set platform.database");
     }

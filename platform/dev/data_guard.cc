@@ -149,7 +149,7 @@ Task<DataGuard::Checked> DataGuard::check(const DevSettings* next) {
 Task<> DataGuard::identify_servers(Checked* checked) {
   std::map<std::string, std::string> ids;
   for (const ServiceEntry& service : checked->settings->project.services) {
-    const std::string role = backup::kDatabaseRole + service.name;
+    const std::string role = backup::kDatabaseRole + backup::name_in_roles(service);
     backup::Store& store = checked->stores.at(role);
     if (store.engine != "PostgreSQL") continue;
     const backup::Store known = identity_.stores.contains(role) ? identity_.stores.at(role) : backup::Store();
@@ -170,7 +170,7 @@ Task<> DataGuard::identify_servers(Checked* checked) {
 
 Task<> DataGuard::look_for_absent_databases() {
   for (const ServiceEntry& service : settings_->project.services) {
-    backup::Store& store = identity_.stores.at(backup::kDatabaseRole + service.name);
+    backup::Store& store = identity_.stores.at(backup::kDatabaseRole + backup::name_in_roles(service));
     if (store.id == kAbsentDatabase) store.id = co_await database_id_of(settings_.get(), &service);
   }
 }
@@ -188,6 +188,8 @@ void DataGuard::find_changes(Checked& checked) const {
     // Developers delete a database to start afresh.
     (change.is_in_place && !settings.options.is_production ? checked.tolerated : checked.guarded).insert(change.text);
   }
+  for (std::string& renaming : backup::find_renamings(settings, identity_.stores))
+    checked.guarded.insert(std::move(renaming));
   for (const std::string& dropped : checked.programs.dropped) {
     if (std::ranges::count(identity_.dropped_releases, dropped) == 0) checked.guarded.insert(dropped);
   }
@@ -242,6 +244,9 @@ void DataGuard::look_now() {
 
 Task<> DataGuard::admit_start(std::string service) {
   const Mutex::Guard guard = co_await mutex_.lock();
+  const std::vector<ServiceEntry>& services = settings_->project.services;
+  if (const auto entry = std::ranges::find(services, service, &ServiceEntry::name); entry != services.end())
+    service = backup::name_in_roles(*entry);
   co_await blocking([&]() -> Result<> {
     const auto is_lost = [this](const std::string& role) {
       const auto known = identity_.stores.find(role);

@@ -45,7 +45,7 @@ std::set<std::string> groups_scaled_to_zero(const ProjectFile& project) {
   std::set<std::string> groups;
   for (const ServiceEntry& service : project.services) {
     if (!service.scale || service.scale->min > 0) continue;
-    groups.insert(service.scale->lag ? service.scale->lag->group : service.name);
+    groups.insert(service.scale->lag ? service.scale->lag->group : service.stored_name());
   }
   return groups;
 }

@@ -123,6 +123,18 @@ void check_service_names(const std::vector<SettingValue>& entries, const std::ve
   }
 }
 
+void share_data_names(const std::vector<SettingValue>& entries, std::vector<ServiceEntry>& services) {
+  for (std::size_t i = 0; i < services.size(); ++i) {
+    ServiceEntry& service = services[i];
+    for (const ServiceEntry& other : services) {
+      if (service.release_of == other.name) service.data_name = other.data_name;
+      if (&other == &service || service.data_name.empty() || !service.release_of.empty()) continue;
+      if (other.name == service.data_name || (other.release_of.empty() && other.data_name == service.data_name))
+        entries[i]["data_name"].refuse(fmt::format("the service {} uses that name; rename one of them", other.name));
+    }
+  }
+}
+
 void read_services(const SettingValue& root, const boost::json::value& typed, bool for_pods, ProjectFile& project) {
   const SettingValue defaults = root["service_defaults"];
   ReadingRules rules = root.rules();
@@ -141,6 +153,7 @@ void read_services(const SettingValue& root, const boost::json::value& typed, bo
   // A service whose name was refused may be the one that others refer to.
   if (std::ranges::count(project.services, std::string(), &ServiceEntry::name) > 0) return;
   check_service_names(entries, project.services);
+  share_data_names(entries, project.services);
   read_kubernetes(root["kubernetes"].with(for_pods ? References::kExpanded : References::kDeferred), project.services);
   if (project.mtls) check_mutual_tls(root, project);
 }

@@ -82,11 +82,15 @@ struct ServiceEntry {
   std::uint32_t slots = 0;
   /// The size of each instance's pool. Unset: the program's own.
   std::optional<std::uint16_t> database_connections = {};
+  /// The name that a renamed service had when it first stored data, or empty. A release has that of its service.
+  std::string data_name = {};
 
   /// Leaves `env` and `config` to read_service(), and `slo` to the collector.
   void declare(Fields& fields);
   /// The name in the program: that of the service which this one is a release of, if any.
   const std::string& own_name() const { return release_of.empty() ? name : release_of; }
+  /// The name of its folder, its SQLite file, its schema and its consumer group.
+  const std::string& stored_name() const { return data_name.empty() ? own_name() : data_name; }
 };
 
 /// `typed` is the same entry with numbers and booleans, which `config` needs. With `for_pods`, `env` and `config` are

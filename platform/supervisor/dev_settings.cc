@@ -248,7 +248,8 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   const bool is_release = !service.release_of.empty();
   if (is_release) set_default("SKERRY_REGISTER_AS", service.name);
   // All instances and releases of a service share its directory.
-  set_default("SKERRY_DATA", (settings.data / "services" / (is_release ? service.release_of : service.name)).string());
+  set_default("SKERRY_DATA", (settings.data / "services" / service.stored_name()).string());
+  set_default("SKERRY_DATA_NAME", service.data_name);
   set_default("SKERRY_ETCD", endpoints.etcd);
   set_default("SKERRY_REGISTRY", endpoints.registry.value_or(""));
   // With a read-only registry, the supervisor would otherwise never learn the instance's admin address.

@@ -136,8 +136,12 @@ class Service {
   Service(const Service&) = delete;
   Service& operator=(const Service&) = delete;
 
+  /// The name of the service's database, consumer group, jobs and configuration, and the source of its events. It is
+  /// the constructor's, unless a renamed service keeps its first name for these: `data_name` in the project file, or
+  /// SKERRY_DATA_NAME. The registry and the telemetry always use the constructor's.
   const std::string& name() const;
-  /// The directory for persistent data (--data). Created if it does not exist.
+  /// The directory for persistent data (--data). Created if it does not exist; if that fails, so does the start. On
+  /// Kubernetes, a service with a database server has one only with `kubernetes.pods.NAME.volume`.
   const std::filesystem::path& data_directory() const;
   telemetry::Telemetry& telemetry();
   /// The comma-separated broker addresses (--kafka), for events::BusOptions::brokers. Empty with `--kafka none`.

@@ -15,7 +15,7 @@ namespace {
 // a database of its own under that name.
 Result<backup::Path> find_in_folder(const backup::Path& folder, const ServiceEntry& service) {
   std::error_code ignored;
-  const backup::Path usual = folder / (service.name + ".db");
+  const backup::Path usual = folder / (service.stored_name() + ".db");
   if (service.command.empty() && std::filesystem::exists(usual, ignored)) return backup::resolved(usual);
   Result<std::vector<std::string>> names = backup::names_in(folder);
   if (!names && names.error().code() == Code::kNotFound) return backup::Path();
@@ -38,7 +38,7 @@ Result<backup::Path> find_in_folder(const backup::Path& folder, const ServiceEnt
 
 Result<ServiceDatabase> find_database(const DevSettings& settings, const ServiceEntry& service) {
   const backup::ServiceStorage storage = backup::storage_of(settings, service);
-  ServiceDatabase database{.service = service.name, .entries = {&service}, .schema = service.name};
+  ServiceDatabase database{.service = service.name, .entries = {&service}, .schema = service.stored_name()};
   if (sql::engine_of(storage.database) != sql::Engine::kSqlite) {
     database.url = storage.database;
     if (service.env.contains("SKERRY_DATABASE")) return database;
@@ -53,7 +53,7 @@ Result<ServiceDatabase> find_database(const DevSettings& settings, const Service
   database.file = *file;
   std::error_code ignored;
   const bool has_usual_name =
-      std::filesystem::exists(storage.working_directory / storage.data / (service.name + ".db"), ignored);
+      std::filesystem::exists(storage.working_directory / storage.data / (service.stored_name() + ".db"), ignored);
   if (!file->empty() && !has_usual_name) database.schema = file->stem();
   return database;
 }

@@ -37,7 +37,8 @@ void LagEntry::declare(Fields& fields) {
     if (!topic.empty() && topic.find_first_not_of(kAllowed) == std::string::npos) continue;
     fields.refuse("topics", "expected names of letters, digits, ., _ and -; write several as [a, b]");
   }
-  const SettingValue name = fields.custom<std::string>("group", "The consumer group. Defaults to the service's name.");
+  const SettingValue name =
+      fields.custom<std::string>("group", "The consumer group. Defaults to the service's `data_name`.");
   // Anything but a text leaves the default in place.
   group = name.with(&ReadingRules::is_unused, !name.is_text()).text();
   add_count(fields, "threshold", threshold, kMaxScaleCount, "The waiting events that one instance is meant to handle.");

@@ -92,7 +92,7 @@ void declare_scale(Fields& fields, ServiceEntry& service) {
   if (scale.is_text()) return scale.refuse("expected a mapping such as {min: 0, max: 10}; or use instances");
   if (is_fixed) fields.refuse("instances", "conflicts with `scale`; use its min and max");
   read_setting(scale, service.scale.emplace());
-  if (service.scale->lag && service.scale->lag->group.empty()) service.scale->lag->group = service.name;
+  if (service.scale->lag && service.scale->lag->group.empty()) service.scale->lag->group = service.stored_name();
 }
 
 void declare_slots(Fields& fields, ServiceEntry& service) {
@@ -209,6 +209,12 @@ void ServiceEntry::declare(Fields& fields) {
   fields.advise(kComposeAdvice);
   fields.required("name", name, "The name that the service registers under.");
   fields.check(check_service_name("name", name));
+  if (fields.add("data_name", data_name,
+                 "The first name of a renamed service. Its folder, database, consumer groups, jobs, configuration and "
+                 "the source of its events keep that name. Defaults to `name`.")) {
+    fields.check(check_service_name("data_name", data_name));
+    if (fields.lookup("release_of").is_set()) fields.refuse("data_name", "a release has the data of its service");
+  }
   fields.add("program", program, "An executable that uses the Skerry library, next to the file or next to `skerry`.");
   command = read_command(
       fields.custom<TextList>("command", "Instead of `program`: a shell command, or any program and its arguments."));

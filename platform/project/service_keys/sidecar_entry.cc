@@ -146,7 +146,8 @@ Result<std::vector<events::internal::Trigger>> parse_subscriptions(const std::st
 }
 
 std::vector<events::internal::Trigger> sidecar_subscriptions(const ServiceEntry& service) {
-  return parse_subscriptions(sidecar_option(service, "--subscribe"), service.name)
+  const std::string& group = service.data_name.empty() ? service.name : service.data_name;
+  return parse_subscriptions(sidecar_option(service, "--subscribe"), group)
       .value_or(std::vector<events::internal::Trigger>());
 }
 

@@ -136,6 +136,7 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
                    : std::make_unique<SignalSet>(std::initializer_list<int>{SIGINT, SIGTERM})),
       embedding_(std::move(embedding)),
       name_(std::move(service)),
+      data_name_(variable("SKERRY_DATA_NAME").value_or("").empty() ? name_ : *variable("SKERRY_DATA_NAME")),
       started_(readiness_.add("started")),
       admin_(service_token_in(variable(kServiceTokenVariable)), variable(kHostAddressVariable).has_value(),
              readiness_) {
@@ -165,7 +166,8 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
     telemetry.log.sink = make_log_sink(options_.log_format, telemetry::LogTarget::kStdout);
   }
   telemetry_ = std::make_unique<telemetry::Telemetry>(otlp_.limits.applied_to(std::move(telemetry)));
-  database_options_ = {.path = (options_.data / (name_ + ".db")).string(), .url = options_.database, .schema = name_};
+  database_options_ = {
+      .path = (options_.data / (data_name_ + ".db")).string(), .url = options_.database, .schema = data_name_};
   // A zone in the URL's options wins over the edition's.
   if (lower_case(options_.database).contains("timezone%3d")) database_options_.postgres.time_zone.clear();
   if (const std::string text = variable("SKERRY_SLOW_QUERY").value_or(""); !text.empty()) {
@@ -207,7 +209,7 @@ void ServiceState::read_options(const std::vector<std::string>& arguments) {
   for (const std::string& argument : arguments) argv.push_back(argument.c_str());
   std::vector<std::string> others;
   Result<ServiceOptions> options =
-      read_service_options(name_, static_cast<int>(argv.size()), argv.data(), environment, answer_, &others);
+      read_service_options(data_name_, static_cast<int>(argv.size()), argv.data(), environment, answer_, &others);
   if (options) {
     options_ = *std::move(options);
   } else {
@@ -370,7 +372,8 @@ void ServiceState::connect_registry() {
 void ServiceState::connect_configuration() {
   using config::internal::kCentreVariable;
   const std::string url = variable(kCentreVariable).value_or("");
-  auto choice = config::internal::choose_centre(url, name_, [this](const std::string& name) { return variable(name); });
+  auto choice =
+      config::internal::choose_centre(url, data_name_, [this](const std::string& name) { return variable(name); });
   if (!choice) return refuse(std::move(choice).error().annotate(url.empty() ? "SKERRY_PROFILES" : kCentreVariable));
   if (choice->centre == nullptr && registry_ == nullptr) {
     if (!url.empty()) refuse(Error::invalid_argument("{}: etcd:// needs a registry; set --etcd", kCentreVariable));
@@ -820,7 +823,8 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
     co_await listen_as_admin();
   }
   if (configuration_ != nullptr) {
-    co_await runtime_settings_.follow(*configuration_, name_, telemetry_->logger(), database_.get(), database_options_);
+    co_await runtime_settings_.follow(*configuration_, data_name_, telemetry_->logger(), database_.get(),
+                                      database_options_);
   }
   co_await load_configs();
   co_await open_database();

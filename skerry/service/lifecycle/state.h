@@ -66,7 +66,7 @@ class ServiceState {
 
   using Hook = std::function<Task<>()>;
 
-  const std::string& name() const { return name_; }
+  const std::string& name() const { return data_name_; }
   const ServiceOptions& options() const { return options_; }
   Flags& flags() { return flags_; }
   std::optional<std::string> variable(const std::string& name) const;
@@ -187,6 +187,8 @@ class ServiceState {
   std::unique_ptr<SignalSet> signals_;  // declared first, so that the service's threads inherit its signal mask
   const std::optional<Embedding> embedding_;
   const std::string name_;
+  /// Everything that is stored uses this name, and so outlasts a change of `name_`.
+  const std::string data_name_;
   ServiceOptions options_;
   Flags flags_;
   std::optional<CommandLineAnswer> answer_;
