@@ -47,8 +47,9 @@ Store local_store(const Path& data, const Path& path, const std::string& role, c
   std::error_code ignored;
   const Path root = (data / "").lexically_normal().parent_path();
   const Path whole = (std::filesystem::absolute(path, ignored) / "").lexically_normal().parent_path();
-  Store store{.name = lies_within(whole, root) ? whole.lexically_relative(root) : whole, .holds_data = has_data(path)};
+  Store store{.name = lies_within(whole, root) ? whole.lexically_relative(root) : whole};
   const bool was_here = known.holds_data && known.name == store.name;
+  store.holds_data = look_for_data(path).value_or(was_here);
   store.id = read_store_id(path).value_or(was_here ? known.id : "");
   // A service may delete all of its files.
   if (role.starts_with(kFolderRole) && !store.holds_data && std::filesystem::is_directory(path, ignored))

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/backup/store_id.h"
 
+#include <sys/stat.h>
+
+#include <cerrno>
+
 #include "platform/backup/inventory.h"
 #include "platform/backup/sqlite_snapshot.h"
 #include "skerry/disk/internal/replace_file.h"
@@ -30,10 +34,19 @@ std::vector<std::string> sample_of(const Path& folder) {
   return names;
 }
 
-bool has_data(const Path& path) {
+std::optional<bool> look_for_data(const Path& path) {
+  struct stat status{};
+  if (::stat(path.c_str(), &status) != 0)
+    return errno == ENOENT || errno == ENOTDIR ? std::optional(false) : std::nullopt;
+  if (!S_ISDIR(status.st_mode)) return S_ISREG(status.st_mode) && status.st_size > 0;
   std::error_code failed;
-  return (std::filesystem::file_size(path, failed) > 0 && !failed) || !sample_of(path).empty();
+  for (std::filesystem::directory_iterator at(path, failed), end; !failed && at != end; at.increment(failed)) {
+    if (counts_as_data(at->path().filename().native())) return true;
+  }
+  return failed ? std::nullopt : std::optional(false);
 }
+
+bool has_data(const Path& path) { return look_for_data(path).value_or(true); }
 
 std::optional<std::string> read_store_id(const Path& path) {
   std::error_code ignored;
@@ -44,7 +57,9 @@ std::optional<std::string> read_store_id(const Path& path) {
                                        : disk::PosixDisk().read(path, kApplicationIdOffset, sizeof(std::uint32_t));
   if (!text) return text.error().code() == Code::kNotFound ? std::optional(std::string()) : std::nullopt;
   if (is_folder) return *text;
-  if (!has_sqlite_header(path).value_or(false)) return "";
+  const Result<bool> is_database = has_sqlite_header(path);
+  if (!is_database) return std::nullopt;
+  if (!*is_database) return "";
   std::uint32_t id = 0;
   for (const char byte : *text) id = id << 8U | static_cast<unsigned char>(byte);
   if (id != 0) return std::to_string(static_cast<std::int32_t>(id));

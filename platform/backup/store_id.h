@@ -18,7 +18,9 @@ inline constexpr const char* kFolderIdFile = ".skerry-id";
 bool counts_as_data(std::string_view name);
 /// The names of up to 1,000 things in the folder that count as data.
 std::vector<std::string> sample_of(const Path& folder);
-/// Whether this is a file or a folder that is not empty.
+/// Whether this is a file or a folder that is not empty; nullopt if it cannot be read now, which proves nothing.
+std::optional<bool> look_for_data(const Path& path);
+/// The same, but what cannot be read counts as data.
 bool has_data(const Path& path);
 
 /// Empty if it has none, and nullopt if it cannot be read now.

@@ -2,8 +2,13 @@
 #include "platform/backup/store.h"
 
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 
+#include <fstream>
+
+#include "platform/backup/store_id.h"
 #include "platform/supervisor/dev_settings.h"
+#include "skerry/disk/temporary_directory.h"
 
 namespace skerry::platform::backup {
 namespace {
@@ -57,6 +62,22 @@ TEST(Store, a_program_that_replaces_another_may_be_a_renaming_unless_it_keeps_th
   EXPECT_EQ(find_renamings(settings, known).size(), 1U);
   service.data_name = "ledger";
   EXPECT_TRUE(find_renamings(settings, known).empty());
+}
+
+TEST(Store, is_not_missing_while_no_descriptor_is_free) {
+  const disk::TemporaryDirectory data;
+  std::filesystem::create_directory(data.path() / "etcd");
+  std::ofstream(data.path() / "etcd/log") << "records";
+  const Store known{.name = "etcd", .id = give_store_id(data.path() / "etcd"), .holds_data = true};
+  rlimit usual{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &usual), 0);
+  const rlimit none{.rlim_cur = 0, .rlim_max = usual.rlim_max};
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &none), 0);
+  const std::string loss = loss_of(data.path(), "the registry", known);
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &usual), 0);
+  EXPECT_EQ(loss, "");
+  std::filesystem::remove_all(data.path() / "etcd");
+  EXPECT_EQ(loss_of(data.path(), "the registry", known), "is missing");
 }
 
 }  // namespace
