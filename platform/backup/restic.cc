@@ -136,10 +136,12 @@ Task<ResticLines> Restic::run(std::vector<std::string> arguments, Path working_d
 Task<ResticLines> Restic::run_once(std::vector<std::string> arguments, Path working_directory) const {
   arguments.emplace_back("--quiet");
   if (variable_in(options_.variables, "RESTIC_CACHE_DIR").empty()) arguments.emplace_back("--no-cache");
-  const ProcessOptions command{.program = program_,
-                               .arguments = std::move(arguments),
-                               .environment = options_.variables,
-                               .working_directory = working_directory};
+  ProcessOptions command{.program = program_,
+                         .arguments = std::move(arguments),
+                         .environment = options_.variables,
+                         .working_directory = working_directory};
+  // From 0.17 on, restic would list only the snapshots of that host. An upload names its host itself.
+  command.environment["RESTIC_HOST"] = "";
   const std::unique_ptr<Process> process = co_await Process::start(command);
   co_await process->started();
   ResticLines lines;
