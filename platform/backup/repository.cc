@@ -98,6 +98,13 @@ Task<> prune_if_due(const Restic* restic, Path note) {
   co_await disk::internal::replace_file(note, std::to_string(now));
 }
 
+// An upload skips the blocks that the index lists, and succeeds although the files that held them are gone. The check
+// reads the index and the trees, and compares the files' sizes. A lock would keep other hosts from sending.
+Task<> check_repository(const Restic* restic) {
+  const std::vector<std::string> check{"check", "--no-lock", "--with-cache"};
+  (void)co_await restic->run(check);
+}
+
 // Returns the listing, which then has the backup.
 Task<std::vector<Listed>> upload_backup(const Restic* restic, Path folder, const Manifest* manifest) {
   const Listed wanted = listed(backup_name(manifest->taken_at), *manifest);
@@ -194,6 +201,8 @@ Task<SentBackup> send_backup(Restic restic, Path backup, Retention retention) {
   const std::vector<Listed> backups = co_await upload_backup(&restic, folder, &manifest);
   SentBackup sent{backup_name(manifest.taken_at)};
   const std::string is_sent = sent.name + " is in the repository, but ";
+  if (Result<> whole = co_await check_repository(&restic).result(); !whole)
+    co_return std::move(whole).error().annotate(is_sent + "may not be restorable");
   if (Result<> starts = check_releases(folder, manifest); !starts)
     co_return std::move(starts).error().annotate(is_sent + "would not start");
   Result<Expiry> expiry = co_await expire_snapshots(&restic, backups, &manifest, retention).result();

@@ -24,7 +24,8 @@ struct SentBackup {
   Expiry expiry = {};
 };
 
-/// Sends the backup unless the repository has it, and then expires those that this host has sent of the same data.
+/// Sends the backup unless the repository has it, and checks that no file of the repository is missing. Only then does
+/// it expire the backups that this host has sent of the same data.
 Task<SentBackup> send_backup(Restic restic, Path backup, Retention retention);
 
 /// As restore_backup(). `name` is that of a backup or a snapshot, or empty for the newest. It only reads the

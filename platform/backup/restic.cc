@@ -66,6 +66,8 @@ std::pair<Code, const char*> restic_advice(const ResticLines& lines) {
     return {Code::kAborted, "try again when that restic has ended; the lock of a lost machine lapses after 30 minutes"};
   if (said("Is there a repository") && (said("no such file") || said("does not exist")))
     return {Code::kNotFound, "correct the address or mount its disk, or create the repository with restic init"};
+  if (said("repository contains errors"))
+    return {Code::kDataLoss, "run restic check and follow its advice, or send the backups to a new repository"};
   if (said("could not be read") || said("failed to read all"))
     return {Code::kDataLoss, "make the backup's folder readable for this user, and try again"};
   if (said("permission denied"))
