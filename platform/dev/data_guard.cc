@@ -59,13 +59,15 @@ std::string describe_backups(const DevSettings& settings, const std::string& pla
                      sources.contains(backup::resolved(settings.data)) ? "it" : *sources.begin());
 }
 
-// For a directory in which no system has run. The schedule reports a directory of backups that cannot be read.
+// For a directory in which no system has run.
 Task<std::string> look_for_backups(const DevSettings* settings) {
   if (!settings->project.backup || !settings->options.is_production) co_return "";
   const std::string& directory = settings->project.backup->directory.value;
-  const std::string found = co_await blocking([&] {
-    return describe_backups(*settings, directory,
-                            backup::list_backups(directory).value_or(std::vector<backup::Listed>()));
+  const std::string found = co_await blocking([&]() -> Result<std::string> {
+    const Result<std::vector<backup::Listed>> backups = backup::list_backups(directory);
+    if (backups) return describe_backups(*settings, directory, *backups);
+    if (backups.error().code() == Code::kNotFound) return std::string();
+    return fail(Error(backups.error()));
   });
   if (!found.empty() || !settings->project.backup->restic) co_return found;
   const backup::Restic restic =
@@ -112,8 +114,9 @@ Task<> DataGuard::open(const DevSettings* settings) {
   identity_ = co_await std::move(stored);
   if (is_new_) {
     const Result<std::string> found = co_await look_for_backups(settings).result();
-    if (!found) terminal_->say("warning: starting empty without a look for backups: " + found.error().message());
-    unrestored_ = found.value_or("");
+    // The cause stays out of the sentence, which must be the same at the start after its confirmation.
+    if (!found) terminal_->say("cannot look for backups: " + found.error().message());
+    unrestored_ = found.value_or(settings->data.string() + " is empty, and its backups cannot be read");
   }
   co_await admit(settings);
 }

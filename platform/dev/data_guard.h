@@ -71,7 +71,7 @@ class DataGuard final : public dashboard::ApiGroup {
   backup::DataIdentity identity_;
   /// No system has run in the directory.
   bool is_new_ = false;
-  /// A sentence, if the new directory has backups.
+  /// A sentence, if the new directory has backups, or may have some.
   std::string unrestored_;
   bool has_started_ = false;
   bool is_saved_ = true;
