@@ -137,10 +137,7 @@ std::vector<Trigger> all_triggers(const Plan& plan) {
 
 void add_knative_service(Plan& plan, const ServiceEntry& service, Pod& pod) {
   const ScalePolicy policy = service.scale->policy();
-  if (Plan::uses_library(service)) {
-    pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
-    pod.add(from_pattern("{readinessProbe: {httpGet: {path: /ready}}}"));
-  }
+  if (Plan::uses_library(service)) pod.add(from_pattern("{readinessProbe: {httpGet: {path: /ready}}}"));
   if (service.scale->lag && service.command.empty()) {
     pod.set("SKERRY_EVENTS", "http");
     plan.warnings.insert(service.name + " receives only the topics in scale.lag; list all that it subscribes to");

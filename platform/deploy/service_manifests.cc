@@ -38,7 +38,9 @@ void set_library_variables(Plan& plan, const ServiceEntry& service, Pod& pod) {
   pod.export_logs();
   // The default is one worker for each processor of the node.
   pod.set("SKERRY_WORKERS", "2");
-  pod.set("SKERRY_DATA", "/data");
+  // No user can create this directory, so a program that asks for it fails instead of losing its files with the pod.
+  pod.set("SKERRY_DATA", has_volume(plan, service) ? "/data" : "/no-volume");
+  if (!has_volume(plan, service)) pod.set("SKERRY_CACHE_DIRECTORY", "/tmp");
   pod.set("SKERRY_DATA_NAME", service.data_name);
   if (!service.release_of.empty()) pod.set("SKERRY_REGISTER_AS", service.name);
   pod.set_registry();
@@ -167,9 +169,9 @@ void add_slots(Plan& plan, const ServiceEntry& service, Pod& pod) {
 }
 
 void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
-  const bool has_volume = keeps_files(plan, service);
+  const bool is_alone = has_volume(plan, service);
   std::uint32_t replicas = service.scale ? std::max(service.scale->min, 1U) : service.instances;
-  if (has_volume) {
+  if (is_alone) {
     plan.add("v1", "PersistentVolumeClaim", service.stored_name(),
              from_pattern("{spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: $0}}}}",
                           plan.options.volume_size));
@@ -178,20 +180,18 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
       plan.warnings.insert(service.name + " gets one pod, because pods cannot share SQLite; set platform.database");
     }
     replicas = 1;
-  } else if (Plan::uses_library(service)) {
-    pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
   }
   const auto start_timeout = supervision_of(plan.project, service).start_timeout;
   if (Plan::uses_library(service)) pod.probe_admin_port(start_timeout);
   let_service_finish(plan, service, pod);
-  if (service.restart_order == "stop_first" && !has_volume) {
+  if (service.restart_order == "stop_first" && !is_alone) {
     plan.warnings.insert(service.name +
                          " starts a new pod before an old one stops, despite restart_order; if it must "
                          "run only once, patch its strategy to Recreate");
   }
-  const bool is_scaled = service.scale && add_keda_scaling(plan, service, has_volume ? 1 : service.scale->max, pod);
+  const bool is_scaled = service.scale && add_keda_scaling(plan, service, is_alone ? 1 : service.scale->max, pod);
   const json::value strategy =
-      from_pattern(has_volume ? "{type: Recreate}" : "{rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}");
+      from_pattern(is_alone ? "{type: Recreate}" : "{rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}");
   // By default, a rollout gets ten minutes for each pod, which include pulling its image.
   const json::value ready = min_ready_seconds(plan, service);
   const std::int64_t healthy = ready.is_null() ? 0 : ready.as_int64();
@@ -218,6 +218,7 @@ Pod pod_of(Plan& plan, const ServiceEntry& service) {
     set_library_variables(plan, service, pod);
   } else {
     probe_command(plan, service, pod);
+    if (plan.pod_entry(service.name).volume) pod.set("SKERRY_DATA", "/data");
   }
   pod.set_kafka(pairs_of(env)[skerry::kafka::kPropertiesVariable]);
   pod.set_collector();
@@ -235,9 +236,8 @@ void add_on_knative(Plan& plan, const ServiceEntry& service, Pod& pod) {
   if (!plan.pod_entry(service.name).node_selector.empty()) {
     plan.warnings.insert(service.name + " ignores its node_selector, which Knative refuses by default");
   }
-  if (keeps_files(plan, service)) {
-    plan.warnings.insert(service.name + " loses its SQLite file whenever Knative stops it; set platform.database");
-  }
+  if (keeps_files(plan, service))
+    plan.warnings.insert(service.name + " cannot start under Knative if it uses a database; set platform.database");
   if (service.scale->lag && !service.command.empty()) {
     plan.warnings.insert(service.name + " is not woken by its lag under Knative; give it an entry in `triggers`");
   }
@@ -252,7 +252,7 @@ void add_service(Plan& plan, const ServiceEntry& service, std::set<std::string> 
   if (plan.pod_entry(service.name).migration_job) {
     Pod job = pod.renamed(service.name + kMigrationSuffix);
     job.add(from_pattern("{args: ['--migrate-only']}"));
-    job.mount("data", "/data", from_pattern("{emptyDir: {}}"));
+    if (has_volume(plan, service)) job.mount("data", "/data", from_pattern("{emptyDir: {}}"));
     job.wait_for(awaited);
     job.add_job(kMaxMigrationRetries);
     awaited.insert(plan.jobs.at(service.name + kMigrationSuffix));

@@ -68,6 +68,17 @@ Result<> check_sqlite_file(const Plan& plan, const ServiceEntry& service) {
   return {};
 }
 
+Result<> check_volume(const Plan& plan, const ServiceEntry& service) {
+  if (!plan.pod_entry(service.name).volume || service.slots > 0) return {};
+  const std::string key = "kubernetes.pods." + service.name + ".volume";
+  if (plan.is_knative(service) || (service.scale ? service.scale->max : service.instances) > 1)
+    return fail(
+        invalid_field(key, "pods cannot share a volume; remove the service's `instances` or `scale`, or use `slots`"));
+  if (!is_on_volume(plan.variable_of(service, "SKERRY_DATA").value_or("/data")))
+    return fail(invalid_field(key, "the volume is at /data; set SKERRY_DATA to a path below that, or remove it"));
+  return {};
+}
+
 }  // namespace
 
 bool keeps_files(const Plan& plan, const ServiceEntry& service) {
@@ -76,12 +87,18 @@ bool keeps_files(const Plan& plan, const ServiceEntry& service) {
          database != kMemoryDatabase;
 }
 
+bool has_volume(const Plan& plan, const ServiceEntry& service) {
+  if (plan.is_knative(service)) return false;
+  return service.slots > 0 || keeps_files(plan, service) || plan.pod_entry(service.name).volume;
+}
+
 Result<> check_storage(Plan& plan) {
   const std::string shared = as_reference(plan.text_at("/platform/database"));
   if (!shared.empty() && !is_database_server_url(shared) && !leading_reference(shared)) {
     return fail(invalid_field("platform.database", "expected a URL such as postgres://user:password@host"));
   }
   for (const ServiceEntry& service : plan.project.services) {
+    if (Result<> kept = check_volume(plan, service); !kept) return kept;
     if (!service.command.empty()) continue;
     Result<> checked;
     if (const std::optional<SecretReference> reference = leading_reference(database_of(plan, service))) {

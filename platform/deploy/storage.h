@@ -10,6 +10,8 @@ namespace skerry::platform::deploy {
 /// Whether the service needs a volume and a single pod. Nothing tells whether a program uses its database, so each one
 /// without PostgreSQL is taken to keep an SQLite file.
 bool keeps_files(const Plan& plan, const ServiceEntry& service);
+/// Whether the service's pods have a persistent volume at /data.
+bool has_volume(const Plan& plan, const ServiceEntry& service);
 
 /// Fails with INVALID_ARGUMENT if data would be lost. Notes the Secret's keys that must hold a PostgreSQL URL.
 Result<> check_storage(Plan& plan);

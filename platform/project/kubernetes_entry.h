@@ -31,6 +31,7 @@ struct PodEntry {
   std::map<std::string, std::string> service_account_annotations = {};
   bool read_only_root = true;
   bool migration_job = false;
+  bool volume = false;
 
   void declare(Fields& fields);
 };

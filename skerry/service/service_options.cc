@@ -27,6 +27,7 @@ struct OptionTexts {
   std::string advertise;
   std::string admin = "127.0.0.1:0";
   std::string data;
+  std::string cache_directory;
   std::string etcd = "http://127.0.0.1:2379";
   std::string etcd_user;
   std::string kafka = "127.0.0.1:9092";
@@ -73,6 +74,8 @@ constexpr OptionName kOptions[] = {
      &OptionTexts::advertise},
     {"--admin", "SKERRY_ADMIN", "Address for /metrics, /health, /ready and /debug", &OptionTexts::admin},
     {"--data", "SKERRY_DATA", "Directory for persistent data", &OptionTexts::data},
+    {"--cache-directory", "SKERRY_CACHE_DIRECTORY",
+     "Directory for copies of the registry and configuration; default: --data", &OptionTexts::cache_directory},
     {"--etcd", "SKERRY_ETCD", "URL of the registry, or 'none'", &OptionTexts::etcd},
     {"--etcd-user", "SKERRY_ETCD_USER",
      "name:password for the registry; prefer the variable, since other users can see flags", &OptionTexts::etcd_user},
@@ -200,6 +203,7 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
   options.listen = *std::move(listen);
   options.admin = *std::move(admin);
   options.data = texts.data.empty() ? std::filesystem::path(".skerry") / service : std::filesystem::path(texts.data);
+  options.cache_directory = texts.cache_directory.empty() ? options.data : std::filesystem::path(texts.cache_directory);
   options.etcd = url_option(texts.etcd);
   options.etcd_user = texts.etcd_user;
   options.kafka = url_option(texts.kafka);

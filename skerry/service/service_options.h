@@ -72,6 +72,8 @@ struct ServiceOptions {
   std::optional<net::HostPort> advertise;
   net::HostPort admin{.host = "127.0.0.1", .port = 0};
   std::filesystem::path data;
+  /// For the copies of the registry and of the configuration, which a start uses while their server is away.
+  std::filesystem::path cache_directory;
   /// Comma-separated registry URLs. Empty: no registry.
   std::string etcd;
   /// "name:password". Empty if the registry has no authentication or identifies clients by certificate.

@@ -38,6 +38,8 @@ void check_pod(const SettingValue& written, const PodEntry& pod, const ServiceEn
   if (pod.migration_job && (service == nullptr || service->program.empty())) {
     written["migration_job"].refuse("applies only to a program; for a command, add a service with `once: true`");
   }
+  if (pod.volume && (service == nullptr || service->once || !service->release_of.empty()))
+    written["volume"].refuse("applies only to a service without `once` and `release_of`");
   const ResourceLimits& limits = service != nullptr ? service->limits : pod.limits;
   if ((limits.cpus > 0 && pod.requests.cpus > limits.cpus) ||
       (limits.memory.value > 0 && pod.requests.memory.value_or(ByteSize()).value > limits.memory.value)) {
@@ -63,6 +65,9 @@ void PodEntry::declare(Fields& fields) {
   fields.add("service_account_annotations", service_account_annotations, "Annotations, such as for a cloud identity.");
   fields.add("read_only_root", read_only_root, "Whether the pod can write only to its volumes and `/tmp`.");
   fields.add("migration_job", migration_job, "Whether a Job migrates the program's database before its pods start.");
+  fields.add("volume", volume,
+             "Whether the service keeps files in a persistent volume at `/data`, which limits it to one pod. A program "
+             "with SQLite and each slot always have one. Other services can write only to `/tmp`.");
 }
 
 void DashboardEntry::declare(Fields& fields) {

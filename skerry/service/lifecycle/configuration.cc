@@ -47,7 +47,7 @@ Result<> ServiceConfiguration::follow(config::SubscriptionOptions options, std::
   }
   std::string key = options.key.path();
   const bool is_optional = options.is_optional;
-  options.copy_file = options_.data / "config-cache";
+  options.copy_file = options_.cache_directory / "config-cache";
   options.copy_source = options_.etcd;
   options.copies_absence = options_.require_config;
   options.registry_timeout = wait;

@@ -51,7 +51,7 @@ ServiceDiscovery::ServiceDiscovery(const ServiceOptions& options, std::shared_pt
 std::shared_ptr<http::Resolver> ServiceDiscovery::resolver(TaskQueue& watches, const std::string& service) {
   if (directory_ == nullptr) {
     discovery::DirectoryOptions options{.keep_lost = discovery::kKeepLost,
-                                        .cache_file = options_.data / "registry-cache.json",
+                                        .cache_file = options_.cache_directory / "registry-cache.json",
                                         .cache_source = url_,
                                         .only_requested = true};
     options.on_warning = [this](const std::string& warning) {
