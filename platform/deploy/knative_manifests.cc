@@ -6,6 +6,7 @@
 
 #include "platform/deploy/manifests.h"
 #include "platform/deploy/secret_references.h"
+#include "platform/deploy/stop_times.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::platform::deploy {
@@ -19,6 +20,7 @@ constexpr const char* kDeadLetterTopic = "knative.dlq";
 // Knative's limits for the stable window.
 constexpr std::chrono::seconds kMinWindow{6};
 constexpr std::chrono::seconds kMaxWindow{3600};
+constexpr std::uint32_t kMaxKnativeConcurrency = 1000;
 constexpr std::size_t kMaxNameStemBytes = 48;
 
 std::string seconds_text(std::chrono::milliseconds time) {
@@ -144,6 +146,19 @@ void add_knative_service(Plan& plan, const ServiceEntry& service, Pod& pod) {
   }
   json::value spec = pod.spec();
   spec.get_object()["containerConcurrency"] = policy.concurrency;
+  if (policy.concurrency > kMaxKnativeConcurrency) {
+    plan.warnings.insert(fmt::format(
+        "Knative refuses the concurrency of {} unless you raise its container-concurrency-max-limit from {}",
+        service.name, kMaxKnativeConcurrency));
+  }
+  const std::chrono::seconds timeout = knative_timeout(plan, service);
+  if (timeout > kUsualKnativeTimeout)
+    merge_json(spec, from_pattern("{timeoutSeconds: $0, responseStartTimeoutSeconds: $0}", timeout.count()));
+  if (timeout > kMaxKnativeTimeout) {
+    plan.warnings.insert(fmt::format(
+        "Knative refuses {} unless you raise its max-revision-timeout-seconds to {}, the deadline of a route",
+        service.name, timeout.count()));
+  }
   const json::value annotations = from_pattern(
       R"({autoscaling.knative.dev/min-scale: $0, autoscaling.knative.dev/max-scale: $1,
           autoscaling.knative.dev/target-utilization-percentage: $2, autoscaling.knative.dev/window: $3,

@@ -61,12 +61,34 @@ Milliseconds time_for_deadlines(const Plan& plan) {
   return drain_timeout_for(routes);
 }
 
+std::chrono::seconds longest_deadline_in(const json::value& value) {
+  std::vector<gateway::RouteSummary> routes;
+  collect_deadlines(value, routes);
+  Milliseconds longest{0};
+  for (const gateway::RouteSummary& route : routes) longest = std::max(longest, Milliseconds(route.deadline_ms));
+  return std::chrono::ceil<std::chrono::seconds>(longest);
+}
+
 Milliseconds shared_drain_timeout(const Plan& plan, Milliseconds otherwise) {
   const auto given = plan.shared_env.find(kDrainTimeoutVariable);
   return given == plan.shared_env.end() ? otherwise : duration_or(given->second, otherwise);
 }
 
 }  // namespace
+
+std::chrono::seconds knative_timeout(const Plan& plan, const ServiceEntry& service) {
+  std::chrono::seconds timeout =
+      std::clamp(longest_deadline_in(plan.at("/gateway")), kUsualKnativeTimeout, kMaxKnativeTimeout);
+  const json::array* routes = plan.at("/gateway/routes").if_array();
+  if (routes == nullptr) return timeout;
+  for (const json::value& route : *routes) {
+    json::value whole = plan.at("/gateway/defaults");
+    merge_json(whole, route);
+    if (json_text(whole).contains(fmt::format(R"("service":"{}")", service.name)))
+      timeout = std::max(timeout, longest_deadline_in(whole));
+  }
+  return timeout;
+}
 
 void let_service_finish(const Plan& plan, const ServiceEntry& service, Pod& pod) {
   const Supervision supervision = supervision_of(plan.project, service);
