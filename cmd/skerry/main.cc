@@ -110,6 +110,10 @@ CLI::App* add_deploy_command(CLI::App& app, platform::DeployOptions& options) {
       ->add_option("--env", options.env,
                    "NAME, NAME=VALUE or NAME=file:PATH for the gateway, the collector and the services; repeatable")
       ->allow_extra_args(false);
+  command
+      ->add_option("--not-secret", options.not_secret,
+                   "A key or variable whose value only looks like a secret; repeatable")
+      ->allow_extra_args(false);
   command->add_option("--chart", options.chart, "Write a Helm chart into this directory instead");
   command->add_option("--chart-version", options.chart_version, "The chart's version")
       ->capture_default_str()

@@ -30,6 +30,8 @@ struct DeployOptions {
   std::string chart_version = "0.1.0";
   /// Prints only the Secrets for the services' `env_file`.
   bool env_secrets = false;
+  /// The keys and variables whose values only look like secrets.
+  std::vector<std::string> not_secret = {};
 };
 
 }  // namespace skerry::platform

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "platform/check/project_check.h"
+#include "platform/deploy/literal_secrets.h"
 #include "platform/deploy/local_urls.h"
 #include "platform/deploy/pod_checks.h"
 #include "platform/deploy/secret_references.h"
@@ -55,10 +56,6 @@ std::string_view owner_of_name(const Plan& plan, const std::string& name) {
 }
 
 void warn_of_what_manifests_cannot_hold(Plan& plan) {
-  for (const char* key : {"database", "redis", "amqp"}) {
-    if (!RE2::PartialMatch(plan.text_at(fmt::format("/platform/{}", key)), "^[a-z]+://[^/@:]*:[^/@$]+@")) continue;
-    plan.warnings.insert(fmt::format("the manifests show the password of platform.{}; write it as ${{NAME}}", key));
-  }
   if (!plan.at("/gateway/listeners").is_null())
     plan.warnings.insert(
         "the Service skerry-gateway and its network policy lack the ports of gateway.listeners; add them");
@@ -164,6 +161,7 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   if (checked) checked = check_migration_jobs(plan);
   if (checked) checked = adapt_local_urls(plan);
   if (checked) checked = check_pods_can_start(plan);
+  if (checked) checked = check_no_literal_secrets(plan);
   if (!checked) return fail(std::move(checked));
   keep_jobs_awake(plan);
   warn_of_what_manifests_cannot_hold(plan);

@@ -7,8 +7,8 @@
 
 namespace skerry::platform::deploy {
 
-/// Whether the service needs a volume and a single pod. Nothing tells whether a program uses its database, so each one
-/// without PostgreSQL is taken to keep an SQLite file.
+/// Whether the service may keep an SQLite file. Nothing tells whether a program uses its database, so each one
+/// without a server is taken to keep an SQLite file.
 bool keeps_files(const Plan& plan, const ServiceEntry& service);
 /// Whether the service's pods have a persistent volume at /data.
 bool has_volume(const Plan& plan, const ServiceEntry& service);

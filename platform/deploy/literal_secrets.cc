@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/deploy/literal_secrets.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <string>
+
+#include "platform/deploy/secret_references.h"
+
+namespace skerry::platform::deploy {
+namespace {
+
+// `name` is the last key of `place`.
+Result<> refuse_secrets_in(const Plan& plan, const json::value& value, const std::string& place,
+                           const std::string& name) {
+  if (std::ranges::count(plan.options.not_secret, name) > 0) return {};
+  Result<> checked;
+  if (name == "env") {
+    for (const auto& [variable, text] : pairs_of(value)) {
+      if (checked && variable != name)
+        checked = refuse_secrets_in(plan, json::value(text), place + "." + variable, variable);
+    }
+  } else if (value.is_object()) {
+    for (const auto& member : value.get_object()) {
+      const std::string key = member.key();
+      if (checked) checked = refuse_secrets_in(plan, member.value(), fmt::format("{}.{}", place, key), key);
+    }
+  } else if (value.is_array()) {
+    for (std::size_t i = 0; checked && i < value.get_array().size(); ++i)
+      checked = refuse_secrets_in(plan, value.get_array()[i], fmt::format("{}[{}]", place, i), name);
+  } else if (value.is_string() && is_literal_secret(name, value.get_string())) {
+    // The manifests refer to a file of the project through the Secret.
+    if (std::error_code ignored; std::filesystem::is_regular_file(plan.folder / value.get_string().c_str(), ignored))
+      return {};
+    return fail(Error::invalid_argument(
+        "{} looks like a secret, which the manifests would show; write ${{NAME}} or ${{file:PATH}} instead, or pass "
+        "--not-secret {}",
+        place, name));
+  }
+  return checked;
+}
+
+}  // namespace
+
+bool is_literal_secret(std::string_view name, std::string_view written) {
+  static const RE2 secret_name(
+      R"((?i)(password|passwd|passphrase|secret|token|credentials|authorization|password_hash|skerry_secret_keys|)"
+      R"((api|access|secret|private|signing|hmac|routing)[_.-]?key)$)");
+  static const RE2 no_secret(R"((?i)|true|false|none|file:.*|/.*)");
+  static const RE2 inner_secret(
+      R"((?i)://[^/@:\s]*:[^/@\s$][^/@\s]*@|(password|secret|token|api[_-]?key|authorization)=[^$&;,\s])");
+  std::string text(written);
+  for (auto found = find_reference(text); found; found = find_reference(text, found->begin + 1))
+    text.replace(found->begin, found->end - found->begin, "$");
+  if (RE2::PartialMatch(text, inner_secret)) return true;
+  if (name == "SKERRY_ETCD_USER") return RE2::PartialMatch(text, "^[^$]*:[^$]") && !text.starts_with("file:");
+  return RE2::PartialMatch(std::string(name), secret_name) && !find_reference(written) &&
+         !RE2::FullMatch(text, no_secret);
+}
+
+Result<> check_no_literal_secrets(const Plan& plan) {
+  for (const char* section : {"platform", "gateway", "services", "telemetry", "triggers", "kubernetes"}) {
+    // With another collector, no pod gets this section.
+    if (std::string_view(section) == "telemetry" && !plan.text_at("/platform/otlp").empty()) continue;
+    Result<> checked = refuse_secrets_in(plan, plan.at(fmt::format("/{}", section)), section, section);
+    if (!checked) return checked;
+  }
+  return refuse_secrets_in(plan, json::array(plan.options.env.begin(), plan.options.env.end()), "--env", "env");
+}
+
+}  // namespace skerry::platform::deploy
