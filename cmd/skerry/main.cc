@@ -39,6 +39,7 @@
 #include "platform/standalone/standalone_etcd.h"
 #include "platform/standalone/standalone_kafka.h"
 #include "skerry/async/crash_report.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/version.h"
 
@@ -379,6 +380,12 @@ std::optional<int> run_service_command(int argc, char** argv) {
   return std::nullopt;
 }
 
+bool accepts_environment() {
+  const skerry::Result<> accepted = skerry::edition::check_variable();
+  if (!accepted) skerry::print_to(stderr, "skerry: {}\n", accepted.error().message());
+  return accepted.has_value();
+}
+
 std::string version_text() {
   const std::string commit = source_commit();
   return std::string(skerry::kVersion) + (commit.empty() ? "" : " (commit " + commit + ")");
@@ -412,6 +419,7 @@ std::optional<int> run_parsed(Groups&... groups) {
 int main(int argc, char** argv) {
   skerry::reserve_standard_descriptors();
   skerry::report_crashes();
+  if (!accepts_environment()) return kWrongUse;
   if (const std::optional<int> exit_code = run_service_command(argc, argv)) return *exit_code;
   CLI::App app("Skerry: a microservices platform in one process", "skerry");
   app.set_version_flag("--version", version_text());

@@ -1,7 +1,7 @@
 skerry_library(platform_check
-  SRCS project_check.cc edition_advice.cc program_check.cc
+  SRCS project_check.cc program_check.cc
   DEPS skerry::platform_collector skerry::platform_gateway skerry::platform_project skerry::platform_settings
        skerry::platform_supervisor skerry::platform_hosting skerry::kafka skerry::otlp skerry::config_centres
   PRIVATE_DEPS skerry::disk
-  TESTS project_check_test.cc edition_test.cc
+  TESTS project_check_test.cc
   TEST_DEPS skerry::disk)

@@ -11,8 +11,7 @@
 namespace skerry::platform {
 
 struct CheckOptions {
-  /// kEverything, kReload or kManifests, which leaves out what needs the secrets and directories of the place where it
-  /// runs.
+  /// kEverything, or kManifests, which leaves out what needs the secrets and directories of the place where it runs.
   ProjectUse use = ProjectUse::kEverything;
   /// Set by `skerry dev`. The keys that its flags override are not checked.
   const DevOptions* flags = nullptr;

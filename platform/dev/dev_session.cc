@@ -21,7 +21,6 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/version.h"
 #include "skerry/process/internal/identity.h"
 
@@ -62,7 +61,7 @@ Task<> DevSession::serve() {
   if (!prepared) upgrader_->give_back(prepared.error());
   co_await std::move(prepared);
   supervisor_.guard_secrets([this](const DevSettings* current) { return data_->admit(current); });
-  if (settings_.options.is_production && edition::has("data.confirm"))
+  if (settings_.options.is_production)
     supervisor_.guard_starts([this](std::string service) { return data_->admit_start(std::move(service)); });
   if (upgrader_->handover() == nullptr) {
     was_killed_ = read_endpoints(settings_.data).has_value();
@@ -126,8 +125,7 @@ Task<hosts::HostReport> DevSession::describe_host() {
 void DevSession::join_hosts(PlatformOptions& platform) {
   const DevOptions& options = settings_.options;
   const bool has_address = !options.host_address.empty();
-  if (!has_address && !(options.is_production && settings_.project.platform.etcd && edition::has("run.known_hosts")))
-    return;
+  if (!has_address && !(options.is_production && settings_.project.platform.etcd)) return;
   std::string name = options.host_name;
   if (!has_address) {
     // One machine may then run several.

@@ -9,7 +9,6 @@
 #include "platform/supervisor/launch_view.h"
 #include "skerry/async/blocking.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/disk/internal/replace_file.h"
 
@@ -39,8 +38,6 @@ ProjectVersion version_named_by(const DevOptions& options, const Environment& in
   return {std::filesystem::absolute(options.project_file).lexically_normal(), variable_in(inherited, kOverlayVariable)};
 }
 
-bool keeps_last_good(const DevOptions& options) { return options.is_production && edition::has("run.last_good"); }
-
 Result<KeptProject> read_kept_project(const std::filesystem::path& data) {
   const Result<std::string> text = config::internal::read_small_file(data / backup::kLastGoodFile, kMaxLastGoodBytes);
   if (!text) return fail(text.error());
@@ -48,7 +45,7 @@ Result<KeptProject> read_kept_project(const std::filesystem::path& data) {
 }
 
 Result<DevSettings> settings_of_version(const std::string& text, const DevOptions& options,
-                                        const Environment& inherited, ProjectUse use) {
+                                        const Environment& inherited) {
   const Result<ProjectVersion> kept = parse_json<ProjectVersion>(text, {.bytes_max = kMaxLastGoodBytes});
   if (!kept) return fail(kept.error());
   const ProjectVersion named = version_named_by(options, inherited);
@@ -58,7 +55,7 @@ Result<DevSettings> settings_of_version(const std::string& text, const DevOption
   if (!source) return fail(std::move(source));
   ProjectFile project;
   project.source = *std::move(source);
-  return combine_settings(expand_again(project, options.project_file, use), options, inherited);
+  return combine_settings(expand_again(project, options.project_file), options, inherited);
 }
 
 Result<DevSettings> with_its_programs(Result<DevSettings> settings) {
@@ -101,7 +98,7 @@ Result<std::string> text_of_version(const DevSettings& settings, bool pins_secre
 Result<std::string> version_text_of(const DevSettings& settings) { return text_of_version(settings, true); }
 
 Result<DevSettings> or_last_good(Result<DevSettings> current, const DevOptions& options, const Environment& inherited) {
-  if (!options.is_production || (current && !keeps_last_good(options))) return current;
+  if (!options.is_production) return current;
   const std::filesystem::path data = data_directory_of(options);
   const Result<KeptProject> kept = read_kept_project(data);
   if (!kept && kept.error().code() == Code::kNotFound) return current;
@@ -109,8 +106,7 @@ Result<DevSettings> or_last_good(Result<DevSettings> current, const DevOptions& 
   // The kept version would write to the stores that the operator is leaving.
   if (current || !backup::move_targets(data).empty() || !backup::confirmed_changes(data).empty()) return current;
   Result<DevSettings> former =
-      kept ? with_its_programs(settings_of_version(kept->version, options, inherited, ProjectUse::kEverything))
-           : fail(kept.error());
+      kept ? with_its_programs(settings_of_version(kept->version, options, inherited)) : fail(kept.error());
   if (!former) {
     return fail(Error::make(current.error().code(), "{}\nThe last good version cannot serve instead: {}",
                             current.error().message(), former.error().message()));
@@ -122,7 +118,7 @@ Result<DevSettings> or_last_good(Result<DevSettings> current, const DevOptions& 
 Task<DevSettings> LastGood::settings(std::string reason) const {
   if (kept_.empty()) co_return Error::not_found("no version has been kept");
   DevSettings former = co_await blocking([text = kept_, applied = supervisor_.settings()] {
-    return settings_of_version(text, applied->options, applied->inherited, ProjectUse::kReload);
+    return settings_of_version(text, applied->options, applied->inherited);
   });
   former.stands_in_because = std::move(reason);
   co_return former;
@@ -173,13 +169,7 @@ std::optional<std::string> LastGood::find_outage() const {
 Task<std::optional<std::string>> LastGood::look() {
   const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
   const std::filesystem::path file = applied->data / backup::kLastGoodFile;
-  if (!keeps_last_good(applied->options)) {
-    // It would be out of date when the edition is turned on again.
-    std::error_code absent;
-    if (!std::exchange(applied_, applied) && applied->options.is_production)
-      co_await blocking([&] { std::filesystem::remove(file, absent); });
-    co_return std::nullopt;
-  }
+  if (!applied->options.is_production) co_return std::nullopt;
   if (applied != applied_) co_await compare(applied);
   if (std::optional<std::string> outage = find_outage()) co_return outage;
   std::set<std::string> working;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The last version of the project whose services worked. In the edition, `skerry run` keeps it in the data directory,
+// The last version of the project whose services worked. `skerry run` keeps it in the data directory,
 // starts from it when the project cannot start, and returns to it when a change has taken a service down. The
 // secrets of its `env_file`s are kept only in memory, so a start reads them from those files.
 #pragma once

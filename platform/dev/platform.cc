@@ -19,7 +19,6 @@
 #include "skerry/async/scope.h"
 #include "skerry/auth/internal/port_guard.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/version.h"
 #include "skerry/config/internal/centre_url.h"
 #include "skerry/config/internal/spring_bus.h"
@@ -288,7 +287,7 @@ Task<> Platform::open_gateway() {
                                                   .zone = options_.zone,
                                                   .centre = options_.config.value_or(""),
                                                   .bus = bus,
-                                                  .waits_for_offer = edition::has("gateway.whole_reloads")});
+                                                  .waits_for_offer = true});
   gateway_address_ = co_await public_address(options_.listen, options_.ports.gateway);
   if (!options_.is_successor) co_await open_gateway_port();
   const net::Address address = reachable(gateway_address_);

@@ -10,7 +10,6 @@
 #include "platform/operations/operation_groups.h"
 #include "platform/supervisor/host_mode.h"
 #include "platform/supervisor/port_credentials.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/process/internal/identity.h"
 
 namespace skerry::platform {
@@ -47,8 +46,7 @@ PlatformOptions platform_options_of(const DevSettings& settings, std::shared_ptr
   platform.listen = settings.options.listen;
   platform.host_address = settings.options.host_address;
   platform.zone = host_zone(settings.options);
-  if (platform.zone.empty() && edition::has("platform.gateway_zone"))
-    platform.zone = variable_in(settings.inherited, "SKERRY_ZONE");
+  if (platform.zone.empty()) platform.zone = variable_in(settings.inherited, "SKERRY_ZONE");
   platform.admin_listen = settings.options.admin;
   platform.requires_token = settings.options.is_production || !platform.service_token.empty();
   if (handover == nullptr) return platform;

@@ -16,7 +16,6 @@
 #include "skerry/async/internal/periodic.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform {
@@ -86,8 +85,7 @@ Result<DevSettings> read_next_version(const DevSettings& applied, bool has_fallb
     return fail(Error::failed_precondition(
         "the project or a secret comes from a pipe, which can be read only once; restart skerry"));
   }
-  return needed_to_start(combine_settings(read_checked_project(applied.project_file,
-                                                               {.use = ProjectUse::kReload, .flags = &applied.options}),
+  return needed_to_start(combine_settings(read_checked_project(applied.project_file, {.flags = &applied.options}),
                                           applied.options, applied.inherited),
                          has_fallback);
 }
@@ -184,8 +182,7 @@ Task<http::Response> ProjectFollower::answer(bool applies) {
 Task<> ProjectFollower::run(Platform* platform) {
   platform_ = platform;
   const Defer ended([this] { platform_ = nullptr; });
-  const bool follows_gateway = !first_->options.is_production && edition::has("gateway.whole_reloads");
-  const Taking unasked = follows_gateway ? Taking::kGatewayAlone : Taking::kDryRun;
+  const Taking unasked = first_->options.is_production ? Taking::kDryRun : Taking::kGatewayAlone;
   SourceFiles seen = taken_;
   for (auto taken_at = steady_now();;) {
     co_await skerry::internal::pause_between_rounds(kProjectPollInterval);
@@ -274,11 +271,8 @@ Task<ProjectChanges> ProjectFollower::examine(Taking* taking) {
   ProjectChanges found{.changes = supervisor_.changes_for(next), .warnings = next.project.warnings};
   found.needs_restart =
       co_await blocking([&] { return parts_that_need_a_restart(first_->project, applied->project, next.project); });
-  if (const std::string loss = co_await blocking([&] { return lost_policy(applied->project, next.project); });
-      !loss.empty()) {
-    if (edition::has("gateway.keeps_protections")) co_await Error(Code::kFailedPrecondition, loss);
-    found.warnings.push_back(loss);
-  }
+  const std::string loss = co_await blocking([&] { return lost_policy(applied->project, next.project); });
+  if (!loss.empty()) co_await Error(Code::kFailedPrecondition, loss);
   if (*taking == Taking::kGatewayAlone && found.changes.empty() && next.project.gateway != applied->project.gateway)
     *taking = Taking::kWhole;
   const bool applies = *taking == Taking::kWhole;
@@ -305,7 +299,7 @@ Task<> ProjectFollower::carry_out(const DevSettings* next, ProjectChanges* found
   co_await check_registry(found->changes);
   co_await blocking([next] { return backup::write_stores(*next); });
   const Defer settled([this] { supervisor_.forget_expected(); });
-  if (edition::has("gateway.whole_reloads")) co_await supervisor_.expect(next);
+  co_await supervisor_.expect(next);
   Result<> taken =
       co_await with_gateway(next, found, [&] { return supervisor_.apply(*next, std::move(plans)); }).result();
   // Backups must go on describing the services that run.
@@ -316,7 +310,6 @@ Task<> ProjectFollower::carry_out(const DevSettings* next, ProjectChanges* found
 }
 
 Task<> ProjectFollower::with_gateway(const DevSettings* next, ProjectChanges* found, std::function<Result<>()> commit) {
-  if (!edition::has("gateway.whole_reloads")) co_return co_await (commit ? commit() : Result<>());
   if (platform_ == nullptr) co_await Error::unavailable("the platform is stopping");
   const bool is_changed = next->project.gateway != supervisor_.settings()->project.gateway;
   Result<> committed;

@@ -2,7 +2,7 @@
 //
 // ProjectFollower notices that the project file has changed, checks it, and has the supervisor apply its services: at
 // once, or when `skerry ctl apply` asks. Whatever is not applied is printed, and is a problem on the overview.
-// In the edition, the gateway changes in the same turn as the services, or neither does, and `skerry run` returns to
+// The gateway changes in the same turn as the services, or neither does, and `skerry run` returns to
 // the last good version when a change has taken a service down.
 #pragma once
 

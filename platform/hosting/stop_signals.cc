@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "skerry/async/race.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/unique_fd.h"
 
@@ -46,14 +45,12 @@ Task<> ServerSignals::watch_hangups(std::function<void(int)> stop) {
   for (;;) {
     (void)co_await hangups_.next();
     if (is_stopping_ || runs_under_nohup()) continue;
-    // Asked only now, because the project file selects the edition.
-    if (!had_terminal_ && edition::has("platform.survives_sighup")) {
+    if (had_terminal_) {
+      stop(SIGHUP);
+    } else {
       print_to(stderr,
                "skerry: ignoring SIGHUP; changed files are reloaded without it, and SIGTERM stops the server\n");
-      continue;
     }
-    if (!had_terminal_) print_to(stderr, "skerry: stopping on SIGHUP, which edition 2027 would ignore\n");
-    stop(SIGHUP);
   }
 }
 

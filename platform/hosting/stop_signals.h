@@ -18,8 +18,8 @@ SignalSet stop_signals();
 /// ABORTED at the next signal, with the advice if there is any. Race it against the command's work.
 Task<> fail_on_signal(SignalSet* signals, std::string advice = {});
 
-/// The signals that stop a server. Without a terminal, SIGHUP is a request to reload, which the edition does not take
-/// for a stop. Create it before starting any thread.
+/// The signals that stop a server. Without a terminal, SIGHUP is a request to reload, and is ignored.
+/// Create it before starting any thread.
 class ServerSignals {
  public:
   ServerSignals();

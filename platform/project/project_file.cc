@@ -20,8 +20,8 @@
 #include "platform/settings/fields.h"
 #include "platform/settings/json_schema.h"
 #include "platform/settings/nearest_key.h"
-#include "platform/settings/project_edition.h"
 #include "platform/settings/project_sections.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 #include "skerry/discovery/instance_traits.h"
@@ -44,7 +44,6 @@ struct ProjectSections {
         {" metrics logs traces alerts ", "indent it under telemetry"}};
     fields.advise(kAdvice);
     fields.ignore_prefix(kFreeSectionPrefix);
-    fields.custom<std::string>("edition", "`2027` selects today's best defaults, and `none` those of release 0.2.");
     fields.custom<PlatformEntry>("platform", "The engines that replace the embedded ones.");
     fields.custom<gateway::GatewayOptions>("gateway", "The routes and the other settings of the gateway.");
     if (SettingShape* shape = fields.described()) shape->guards_access = true;
@@ -59,6 +58,10 @@ struct ProjectSections {
     fields.custom<std::vector<EnvFile>>("env_file",
                                         "Files such as `.env` with the variables that this file refers to.");
     fields.custom<std::optional<KubernetesEntry>>("kubernetes", "Settings for the manifests of `skerry deploy`.");
+    // Stored projects have this key. It has no effect, so the schema and the reference leave it out.
+    if (fields.described() != nullptr) return;
+    const SettingValue key = fields.custom("edition", {});
+    if (const Result<> accepted = edition::check(key.text()); !accepted) key.refuse(accepted.error().message());
   }
 };
 
@@ -245,12 +248,6 @@ Result<ExaminedProject> examine(const ProjectSource& source, const std::filesyst
   const Result<SettingsDocument> document = SettingsDocument::from_yaml(text);
   if (!document) return fail(document.error());
   const SettingValue root = document->root({}, {.folder = folder, .references = References::kExpanded});
-  if (use == ProjectUse::kReload) {
-    expect_same_edition(root);
-    use = ProjectUse::kEverything;
-  } else {
-    adopt_edition(root);
-  }
   ProjectFile project = read_sections(root, *typed, use, source.variables);
   if (use == ProjectUse::kEverything || use == ProjectUse::kManifests)
     object_to_unused_project_keys(root, !project.platform.otlp.value_or("").empty());
@@ -312,9 +309,9 @@ Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use) {
   return without_mistakes(examine_project_file(path, use));
 }
 
-Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path, ProjectUse use) {
+Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path) {
   const std::filesystem::path folder = std::filesystem::absolute(path).parent_path();
-  return without_mistakes(examine(project.source, folder, use));
+  return without_mistakes(examine(project.source, folder, ProjectUse::kEverything));
 }
 
 }  // namespace skerry::platform

@@ -59,9 +59,8 @@ Result<ProjectFile> parse_project_file(const std::string& text);
 
 /// A standalone server skips the sections and the platform entries that it does not use, and so needs none of their
 /// secrets. kManifests checks the whole file without resolving what the pods resolve for themselves, and so leaves
-/// `platform`, `gateway`, `telemetry` and the headers of triggers empty. kReload is kEverything in a running system.
-/// It refuses another edition, where the other uses make the file's edition that of this process.
-enum class ProjectUse : std::uint8_t { kEverything, kGateway, kCollector, kTriggers, kManifests, kReload };
+/// `platform`, `gateway`, `telemetry` and the headers of triggers empty.
+enum class ProjectUse : std::uint8_t { kEverything, kGateway, kCollector, kTriggers, kManifests };
 
 struct ExaminedProject {
   /// What could be read. `gateway` is null if it has a mistake.
@@ -80,8 +79,7 @@ std::string project_file_schema();
 Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use = ProjectUse::kEverything);
 
 /// Parses `project.text` again, with the present contents of the files that it refers to.
-Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path,
-                                 ProjectUse use = ProjectUse::kReload);
+Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path);
 
 /// Replaces each kPortReference in the arguments of a command.
 void insert_port(std::vector<std::string>& arguments, std::uint16_t port);

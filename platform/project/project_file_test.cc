@@ -24,6 +24,7 @@ TEST(ProjectFile, a_reload_knows_the_same_sections) {
   const boost::json::value schema = *parse_json_value(project_file_schema());
   std::vector<std::string_view> declared;
   for (const auto& member : schema.at("properties").as_object()) declared.emplace_back(member.key());
+  declared.emplace_back("edition");
   EXPECT_EQ(declared, std::vector(kProjectSections.begin(), kProjectSections.end()));
 }
 
@@ -302,6 +303,56 @@ TEST(ProjectFile, reads_the_limits_of_the_broker) {
     const std::string problem = problem_with("platform: {broker: {max_topics: " + value + "}}");
     EXPECT_TRUE(problem.contains("platform.broker.max_topics: expected 1 to 50000")) << problem;
   }
+}
+
+TEST(ProjectFile, accepts_the_edition_2027_and_refuses_any_other) {
+  EXPECT_EQ(parse_project_file("edition: 2027").value().warnings, std::vector<std::string>());
+  EXPECT_TRUE(parse_project_file("services: [{name: a, command: a, env: {SKERRY_EDITION: 2027}}]"));
+  for (const char* text :
+       {"edition: none", "edition: 2028", "services: [{name: a, command: a, env: {SKERRY_EDITION: none}}]"})
+    EXPECT_FALSE(parse_project_file(text)) << text;
+}
+
+TEST(ProjectFile, a_program_starts_first_and_every_service_is_watched_by_default) {
+  const ProjectFile project = parse_project_file(R"(
+services:
+  - {name: a, program: a}
+  - {name: b, command: b}
+  - {name: c, program: c, restart_order: stop_first, unresponsive_timeout: 0, restart_on_secret_change: false}
+  - {name: d, program: d, restart_order: "${NO_SUCH_NAME:-}", unresponsive_timeout: "${NO_SUCH_NAME:-}"}
+)")
+                                  .value();
+  const auto of = [&](std::size_t index) {
+    const Supervision supervision = supervision_of(project, project.services[index]);
+    return std::tuple(supervision.starts_first, supervision.unresponsive_timeout.count() / 1000,
+                      project.services[index].restart_on_secret_change);
+  };
+  EXPECT_EQ(of(0), std::tuple(true, 120, true));
+  EXPECT_EQ(of(1), std::tuple(false, 120, true));
+  EXPECT_EQ(of(2), std::tuple(false, 0, false));
+  EXPECT_EQ(of(3), of(0));
+}
+
+TEST(ProjectFile, refuses_a_key_without_effect) {
+  const std::string service = "services:\n- name: a\n  command: a\n  ";
+  const std::string policy = "platform: {mtls: true}\npolicies:\n- from: '*'\n  to: '*'\n  ";
+  const std::string cases[] = {
+      "policies:",
+      "backup:",
+      "platform: {mtls: }",
+      policy + "methods: []",
+      policy + "path_prefix: ''",
+      "platform: {kafka: 'a:1', broker: {max_topics: 5}}",
+      "kubernetes: {network_policies: false, trusted_namespaces: [a]}",
+      service + "slo: {availability: 99, latency_target: 90}",
+      service + "slo: {availability: 99}\n  once: true",
+      service + "slo: {availability: 99}\ntelemetry: {alerts: {generated_rules: {enabled: false}}}",
+      service + "health_check: none\n  unresponsive_timeout: 5s",
+      service + "health_check: {kind: tcp, path: /a}"};
+  for (const std::string& text : cases) EXPECT_FALSE(parse_project_file(text)) << text;
+  const auto warnings = [](const std::string& text) { return parse_project_file(text).value().warnings.size(); };
+  EXPECT_EQ(warnings(service + "slo: {availability: 99}\nplatform: {otlp: 'http://a'}"), 1U);
+  EXPECT_EQ(warnings("platform: {kafka: '${NO_KAFKA:-a:1}', broker: {max_topics: 5}}"), 0U);
 }
 
 }  // namespace

@@ -62,13 +62,13 @@ struct ServiceEntry {
   std::optional<ScaleEntry> scale = {};
   /// Set if the command runs behind `skerry sidecar`: its further options (see sidecar_entry.h).
   std::optional<std::vector<std::string>> sidecar = {};
-  /// As written, or empty; see supervision.h.
+  /// As written, or the default, which may be empty; see supervision.h.
   std::string restart_order = {};
-  std::string unresponsive_timeout = {};
+  std::string unresponsive_timeout = "2m";
   std::string drain_timeout = {};
   std::string start_timeout = {};
   std::string min_healthy_time = {};
-  bool restart_on_secret_change = false;
+  bool restart_on_secret_change = true;
   /// A command that does its work and exits. Its `health_check` is kNoHealthCheck, and dependents wait for its success.
   bool once = false;
   RestartRule restart = {};

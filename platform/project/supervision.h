@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Supervision is what a service's entry in the project file says about stopping and replacing its instances, in the
-// form that the supervisor uses. See docs/operate/dev.md.
+// form that the supervisor uses. See docs/reference/supervision.md.
 #pragma once
 
 #include <chrono>

@@ -3,26 +3,15 @@
 
 #include <fmt/format.h>
 
-#include "skerry/base/internal/edition.h"
-
 namespace skerry::platform {
-namespace {
-
-/// A reference that another machine resolves reads as empty here.
-bool can_refuse(const SettingValue& value) {
-  return (value.rules().guards_access ? edition::has("gateway.strict_keys") : edition::has("project.strict_keys")) &&
-         value.is_sound();
-}
-
-}  // namespace
 
 void object_to(const SettingValue& value, std::string_view problem) {
-  if (can_refuse(value)) return value.refuse(problem);
+  if (value.is_sound()) return value.refuse(problem);
   value.warn(problem);
 }
 
 void object_to(const Fields& fields, std::string_view key, std::string_view problem) {
-  if (const SettingValue value = fields.lookup(key); can_refuse(value)) return value.refuse(problem);
+  if (const SettingValue value = fields.lookup(key); value.is_sound()) return value.refuse(problem);
   fields.warn(problem);
 }
 

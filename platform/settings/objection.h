@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// An objection is to a setting that does not do what it seems to, but that a release has accepted. The edition refuses
-// such a setting, and otherwise it causes a warning.
+// An objection is to a setting that does not do what it seems to. Such a setting is refused. It only causes a warning
+// if its value is a reference that another machine resolves, because that reads as empty here.
 #pragma once
 
 #include <initializer_list>

@@ -12,12 +12,6 @@
 
 namespace skerry::platform {
 
-/// Makes the project's edition that of this process. Call it before any other key of `root` is read.
-void adopt_edition(const SettingValue& root);
-
-/// For a reload: refuses the key if the project now has another edition than this process.
-void expect_same_edition(const SettingValue& root);
-
 /// Gives `setting` its value from the table of editions, if the edition has that change. Call it before the key is
 /// read, so that an explicit value wins.
 template <class T>

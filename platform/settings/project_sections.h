@@ -9,8 +9,8 @@
 namespace skerry::platform {
 
 inline constexpr std::array<std::string_view, 11> kProjectSections = {
-    "edition",  "platform",         "gateway", "services", "telemetry", "triggers",
-    "policies", "service_defaults", "backup",  "env_file", "kubernetes"};
+    "platform",         "gateway", "services", "telemetry",  "triggers", "policies",
+    "service_defaults", "backup",  "env_file", "kubernetes", "edition"};
 /// Keys with this prefix are the user's own, such as for YAML anchors.
 inline constexpr std::string_view kFreeSectionPrefix = "x-";
 

@@ -14,7 +14,6 @@
 #include "platform/project/sidecar_entry.h"
 #include "platform/supervisor/host_mode.h"
 #include "platform/supervisor/port_credentials.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/kafka/properties.h"
 #include "skerry/process/internal/caller_rules.h"
 #include "skerry/process/internal/identity.h"
@@ -24,7 +23,7 @@ namespace skerry::platform {
 namespace {
 
 constexpr int kMaxStartTimeoutSeconds = 86'400;
-constexpr const char* kProductionUnresponsiveTimeout = "1m";
+constexpr const char* kProductionMinHealthyTime = "5s";
 constexpr const char* kOtlpEndpointVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
 // A wrapper script may change its directory. The text may also be the PEM itself.
@@ -176,11 +175,8 @@ Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptio
 
   for (std::size_t index = 0; index < settings.project.services.size(); ++index) {
     wake_for_subscriptions(settings.project.services[index]);
-    std::string& timeout = settings.project.services[index].unresponsive_timeout;
-    if (options.is_production && timeout.empty()) timeout = kProductionUnresponsiveTimeout;
     std::string& healthy = settings.project.services[index].min_healthy_time;
-    if (options.is_production && healthy.empty())
-      healthy = edition::default_of("service_defaults.min_healthy_time").value_or("");
+    if (options.is_production && healthy.empty()) healthy = kProductionMinHealthyTime;
     for (const std::string& limit : unenforced_limits(settings.project.services[index].limits, options.controllers)) {
       settings.project.warnings.push_back(fmt::format("{}: {}", settings.project.services[index].name, limit));
     }
@@ -243,8 +239,8 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   const auto set_default = [&options](const char* name, const std::string& value) {
     if (!value.empty()) options.environment.try_emplace(name, value);
   };
-  if (edition::current() != edition::Edition::kNone || settings.inherited.contains(edition::kVariable))
-    set_default(edition::kVariable, std::string(edition::name_of(edition::current())));
+  // Without it, a stored release that was built with Skerry 0.3 falls back to unsafe defaults.
+  options.environment["SKERRY_EDITION"] = "2027";
   const bool is_release = !service.release_of.empty();
   if (is_release) set_default("SKERRY_REGISTER_AS", service.name);
   // All instances and releases of a service share its directory.

@@ -8,7 +8,7 @@
 namespace skerry::platform {
 namespace {
 
-TEST(DevSettings, only_production_restarts_a_hung_service_by_default) {
+TEST(DevSettings, only_production_lets_a_new_instance_prove_itself_by_default) {
   const auto timeout = [](bool is_production, const std::string& defaults) {
     DevOptions options;
     options.project_file = "skerry.yaml";
@@ -17,11 +17,11 @@ TEST(DevSettings, only_production_restarts_a_hung_service_by_default) {
         combine_settings(parse_project_file("services: [{name: a, command: x}]\n" + defaults), options, {})
             .value()
             .project;
-    return supervision_of(project, project.services.at(0)).unresponsive_timeout.count();
+    return supervision_of(project, project.services.at(0)).min_healthy_time.count();
   };
   EXPECT_EQ(timeout(false, ""), 0);
-  EXPECT_EQ(timeout(true, ""), 60'000);
-  EXPECT_EQ(timeout(true, "service_defaults: {unresponsive_timeout: 0}"), 0);
+  EXPECT_EQ(timeout(true, ""), 5'000);
+  EXPECT_EQ(timeout(true, "service_defaults: {min_healthy_time: 0}"), 0);
 }
 
 TEST(DevSettings, knows_whether_a_file_can_change_the_environment_of_a_service) {
@@ -38,6 +38,17 @@ TEST(DevSettings, knows_whether_a_file_can_change_the_environment_of_a_service) 
   with_file[4].project.services[0].env["SKERRY_KAFKA_CONFIG"] = "client.properties";
   with_file[5].project.services[0].env_files.emplace_back();
   for (std::size_t i = 0; i < with_file.size(); ++i) EXPECT_TRUE(has_secret_files(with_file[i])) << i;
+}
+
+ProcessOptions environment_of_service(const std::string& keys, const Environment& inherited = {}) {
+  const Result<ProjectFile> project = parse_project_file("services: [{name: a, " + keys + "}]");
+  const DevSettings settings = combine_settings(project, {.project_file = "skerry.yaml"}, inherited).value();
+  return service_environment(settings, settings.project.services.at(0), {});
+}
+
+TEST(DevSettings, every_service_is_told_the_edition_2027) {
+  for (const char* keys : {"program: a", "command: a", "program: a, env: {SKERRY_EDITION: ''}"})
+    EXPECT_EQ(environment_of_service(keys).environment["SKERRY_EDITION"], "2027") << keys;
 }
 
 }  // namespace

@@ -6,7 +6,6 @@
 
 #include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/events/dead_letter.h"
 #include "skerry/queue/internal/layout.h"
 #include "skerry/telemetry/telemetry.h"
@@ -22,7 +21,7 @@ std::map<std::string, bool> topics_behind(const std::string& topic, const std::s
   using queue::internal::LaneRole;
   // Redrives and replay requests wake the service too.
   std::map<std::string, bool> topics{{topic, false}, {events::retry_topic(topic, group), false}};
-  if (group != queue::internal::worker_group(topic) || !edition::has("platform.wake_when_due")) return topics;
+  if (group != queue::internal::worker_group(topic)) return topics;
   for (const queue::internal::NamedLane& lane : queue::internal::lanes_of(topic)) {
     if (lane.role != LaneRole::kDead) topics.emplace(lane.name, lane.role == LaneRole::kDelayed);
   }

@@ -8,7 +8,6 @@
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/sidecar_settings.h"
 #include "platform/settings/project_source.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/discovery/internal/slots.h"
 #include "skerry/process/options.h"
 #include "skerry/sql/internal/reset_variable.h"
@@ -45,8 +44,7 @@ ServiceEntry with_patient_sidecar(ServiceEntry service) {
 
 // Another collector may not be able to add up what the worker processes of one instance send.
 bool gets_resource_id(const DevSettings& settings, const ServiceEntry& service) {
-  return !service.command.empty() && edition::has("supervisor.instance_attribute") &&
-         settings.project.platform.otlp.value_or("").empty() &&
+  return !service.command.empty() && settings.project.platform.otlp.value_or("").empty() &&
          variable_in(service.env, "OTEL_EXPORTER_OTLP_ENDPOINT").empty() &&
          variable_in(service.env, "OTEL_EXPORTER_OTLP_METRICS_ENDPOINT").empty();
 }
@@ -54,7 +52,6 @@ bool gets_resource_id(const DevSettings& settings, const ServiceEntry& service) 
 void plan_command(const ServiceEntry& service, InstanceOptions& instance) {
   ProcessOptions& process = instance.program;
   process.arguments.assign(service.command.begin() + 1, service.command.end());
-  instance.gets_instance_flag = false;
   if (service.sidecar) {
     process.program = this_program().string();
     process.arguments = sidecar_arguments(with_patient_sidecar(service));
@@ -218,11 +215,10 @@ Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& 
   process.program = *std::move(path);
   process.working_directory = *folder;
   // A program creates it when it needs it. A folder that the project names may be on a disk that is not mounted yet.
-  if (!service.command.empty() && !service.env.contains("SKERRY_DATA") && edition::has("supervisor.creates_data"))
+  if (!service.command.empty() && !service.env.contains("SKERRY_DATA"))
     plan.instance.own_directory = process.environment.at("SKERRY_DATA");
   // The shell's PORT cannot be meant for all services.
   process.withheld.emplace_back("PORT");
-  plan.instance.gets_instance_flag = !edition::has("supervisor.no_arguments");
   plan.instance.gets_resource_id = gets_resource_id(settings, service);
   plan.instance.project_folder = std::filesystem::absolute(settings.project_file).parent_path();
   plan.instance.restart.rule = service.restart;

@@ -16,7 +16,6 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/utf8.h"
 #include "skerry/discovery/internal/repeated_check.h"
 #include "skerry/process/internal/service_token.h"
@@ -243,8 +242,7 @@ Task<> MonitoredInstance::restart_when_hung() {
     process_.kill(
         fmt::format("was killed after {} without a response (see unresponsive_timeout)", seconds_text(waited)));
     // It may have been migrating in silence, and would never finish within the same time.
-    if (is_stuck && edition::has("supervisor.start_patience"))
-      start_patience_ = std::min(2 * start_patience_, kMaxStartPatience);
+    if (is_stuck) start_patience_ = std::min(2 * start_patience_, kMaxStartPatience);
     co_return;
   }
 }
@@ -432,7 +430,7 @@ void MonitoredInstance::mark_ready() {
 // A sidecar ends a silent start before restart_when_hung() does. Its key start_timeout wins over the variable.
 void MonitoredInstance::extend_sidecar_start(const std::vector<std::string>& last_lines) {
   const auto tells_of_timeout = [](const std::string& line) { return line.contains("did not become healthy within"); };
-  if (std::ranges::none_of(last_lines, tells_of_timeout) || !edition::has("supervisor.start_patience")) return;
+  if (std::ranges::none_of(last_lines, tells_of_timeout)) return;
   constexpr const char* kVariable = "SKERRY_SIDECAR_START_TIMEOUT";
   const auto doubled = std::chrono::duration_cast<std::chrono::milliseconds>(2 * process_.last_run());
   const auto longest = kMaxStartPatience * SidecarSettings().start_timeout;

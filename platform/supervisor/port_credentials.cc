@@ -9,7 +9,6 @@
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/port_guard.h"
 #include "skerry/base/encoding.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
 #include "skerry/process/internal/service_token.h"
@@ -23,7 +22,7 @@ Result<std::string> wanted_service_token(const DevSettings& settings) {
   const std::string given = variable_in(settings.inherited, kServiceTokenVariable);
   if (given == "none") return std::string();
   if (!given.empty()) return auth::internal::parse_port_token(given, kServiceTokenVariable);
-  if (!settings.options.is_production || !edition::has("ports.credentials")) return std::string();
+  if (!settings.options.is_production) return std::string();
   std::error_code ignored;
   if (std::filesystem::is_directory(settings.data, ignored)) {
     Result<std::string> stored = read_service_token(settings.data);
@@ -93,9 +92,9 @@ Result<DevSettings> with_service_token(Result<DevSettings> settings, const std::
   if (!settings->options.service_token.empty()) {
     warn_of_open_servers(*settings);
   } else if (settings->options.is_production && variable_in(settings->inherited, kServiceTokenVariable) != "none") {
-    settings->project.warnings.push_back(fmt::format(
-        "every user of this machine can change this system through its loopback ports; to require credentials, {}",
-        wanted->empty() ? "add `edition: 2027` to the project file and restart skerry" : "restart skerry"));
+    settings->project.warnings.emplace_back(
+        "every user of this machine can change this system through its loopback ports; to require credentials, "
+        "restart skerry");
   }
   return settings;
 }

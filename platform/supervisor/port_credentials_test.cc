@@ -3,8 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/base/internal/edition.h"
-
 namespace skerry::platform {
 namespace {
 
@@ -26,21 +24,16 @@ Environment environment_with(const std::string& env, const std::string& platform
   return service_environment(settings, settings.project.services.at(0), endpoints).environment;
 }
 
-TEST(PortCredentials, the_variable_wins_over_the_edition) {
+TEST(PortCredentials, production_generates_a_token_unless_the_variable_decides) {
   const auto with = [](const std::string& token) {
     return production_settings("services: []", {{"SKERRY_SERVICE_TOKEN", token}}, std::nullopt);
   };
-  const edition::Scoped released(edition::Edition::kNone);
-  EXPECT_EQ(with("").options.service_token, "");
-  EXPECT_EQ(with("").project.warnings.size(), with("none").project.warnings.size() + 1);
   EXPECT_EQ(with("0123456789abcdef").options.service_token, "0123456789abcdef");
-  const edition::Scoped latest;
   EXPECT_NE(with("").options.service_token, with("").options.service_token);
   EXPECT_EQ(with("none").options.service_token, "");
 }
 
 TEST(PortCredentials, an_upgrade_does_not_lock_out_services_that_have_none) {
-  const edition::Scoped latest;
   const DevSettings settings = production_settings("services: []", {}, "");
   EXPECT_EQ(settings.options.service_token, "");
   ASSERT_FALSE(settings.project.warnings.empty());

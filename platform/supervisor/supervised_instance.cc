@@ -130,7 +130,6 @@ Result<ProcessOptions> InstanceOptions::expanded_program() const {
 
 ProcessOptions SupervisedInstance::options_for(ProcessOptions program, const std::string& id) const {
   program.program = as_running(program.program);
-  if (options_.gets_instance_flag) program.arguments.insert(program.arguments.end(), {"--instance", id});
   program.environment["SKERRY_INSTANCE"] = id;
   if (options_.gets_resource_id) add_instance_attribute(program.environment["OTEL_RESOURCE_ATTRIBUTES"], id);
   program.max_open_files = std::min<std::uint64_t>(options_.limits.open_files, open_files_allowed());

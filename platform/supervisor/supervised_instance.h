@@ -51,8 +51,6 @@ struct InstanceOptions {
   RestartPolicy restart = {};
   /// The program sends its log records to the collector itself, so its JSON lines are not sent again.
   bool exports_logs = false;
-  /// Appends `--instance ID` to the arguments.
-  bool gets_instance_flag = true;
   /// Adds service.instance.id and skerry.instance to OTEL_RESOURCE_ATTRIBUTES, unless that has the first.
   bool gets_resource_id = false;
   /// Passes a port in PORT, and in place of ${PORT} in the arguments: `port`, or a free one for each process.

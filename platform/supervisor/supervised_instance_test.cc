@@ -79,7 +79,6 @@ TEST(SupervisedInstance, a_command_gets_its_port_and_working_directory) {
   InstanceOptions options = supervised_shell("echo $(pwd) $# $(($PORT - $1)); exit 1");
   options.program.arguments.insert(options.program.arguments.end(), {"sh", "${PORT}"});
   options.program.working_directory = "/";
-  options.gets_instance_flag = false;
   options.gets_port = true;
   const Result<> ended = supervise_during(std::move(options), reported_failure);
   ASSERT_FALSE(ended);

@@ -14,7 +14,6 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
 #include "skerry/process/internal/due_work.h"
 
@@ -304,9 +303,8 @@ Task<> SupervisedService::look_for_jobs() {
       co_await blocking([&program] { return read_program_marks(program.program); }).result();
   if (!marks) co_return context_.terminal->note(entry_.name, marks.error().message(), Tone::kWarning);
   has_jobs_ = marks->has_jobs;
-  if (marks->describes_itself && edition::has("platform.wake_when_due")) work_due_at_ = steady_now();
-  if (!has_jobs_ || !marks->describes_itself || !supervision_.starts_first || !edition::has("platform.describe"))
-    co_return;
+  if (marks->describes_itself) work_due_at_ = steady_now();
+  if (!has_jobs_ || !marks->describes_itself || !supervision_.starts_first) co_return;
   // If this fails, the service starts and shows why.
   const auto described = co_await context_.side_runs.describe(program, kJobsQuestionTimeout).result();
   // A job that a start hook adds shows in the answer about due work.

@@ -3,7 +3,6 @@
 
 #include <cstdio>
 
-#include "platform/check/edition_advice.h"
 #include "platform/check/program_check.h"
 #include "platform/check/project_check.h"
 #include "platform/settings/settings_document.h"
@@ -25,10 +24,7 @@ int run_check(const std::string& project_file, bool with_programs) {
     for (const std::string& mistake : found.mistakes) print_to(stderr, "{}\n", mistake);
     if (!found.mistakes.empty()) return 2;
   }
-  if (mistakes.empty()) {
-    print_to(stderr, "{}", platform::edition_advice(project));
-    return print_to(stdout, "{} is valid\n", project_file) ? 0 : 1;
-  }
+  if (mistakes.empty()) return print_to(stdout, "{} is valid\n", project_file) ? 0 : 1;
   print_to(stderr, "{}\n{} has {}{} mistake{}\n", project.source.located_lines(mistakes), project_file,
            mistakes.size() < platform::kMaxMistakes ? "" : "at least ", mistakes.size(),
            mistakes.size() == 1 ? "" : "s");

@@ -2,7 +2,6 @@
 #include "platform/gateway/reload/documents.h"
 
 #include "platform/gateway/reload/registry_config.h"
-#include "platform/settings/project_edition.h"
 #include "platform/settings/project_sections.h"
 #include "platform/settings/project_source.h"
 #include "platform/settings/settings_document.h"
@@ -61,7 +60,6 @@ Result<boost::json::value> read_gateway_section(const std::string& file, bool ma
   if (!project) return fail(project.error());
   // A key that has lost its indentation is missing from the section, and may be the one that protects the routes.
   project->root().expect_keys({kProjectSections.begin(), kProjectSections.end()}, {}, kFreeSectionPrefix);
-  expect_same_edition(project->root());
   if (Result<> valid = project->check(); !valid) return fail(std::move(valid));
   boost::json::value section = project->root()["gateway"].json();
   if (section.is_null() && !may_be_missing) return fail(missing_gateway_section());

@@ -271,11 +271,9 @@ ServiceEntry read_service(const SettingValue& entry, const boost::json::value& t
     if (service.slots > 0 && service.env.contains(name))
       own["env"].refuse(fmt::format("`slots` sets {}; remove it", name));
   }
-  if (const auto chosen = service.env.find(edition::kVariable); chosen != service.env.end()) {
-    // An empty variable would turn the project's edition off.
-    if (chosen->second.empty() || !edition::parse(chosen->second))
-      own["env"].refuse(fmt::format("{} is \"{}\"; write {} or none", chosen->first, chosen->second,
-                                    edition::name_of(edition::kLatest)));
+  if (const auto chosen = service.env.find("SKERRY_EDITION"); chosen != service.env.end()) {
+    if (const Result<> accepted = edition::check(chosen->second); !accepted)
+      own["env"].refuse(accepted.error().message());
   }
   if (for_pods) service.env.clear();
   const SettingValue settings = own["config"];

@@ -7,8 +7,6 @@
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/sidecar_settings.h"
 #include "platform/settings/fields.h"
-#include "platform/settings/project_edition.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/process/internal/option_parsing.h"
 
 namespace skerry::platform {
@@ -27,34 +25,45 @@ std::chrono::milliseconds sidecar_timeout(const ServiceEntry& service, std::stri
   return given.value_or(otherwise);
 }
 
+/// An empty text, as from ${NAME:-}, leaves the default.
+bool read_unless_empty(const SettingValue& value, std::string& out) {
+  std::string text;
+  if (value.is_written()) value.read(text);
+  if (text.empty()) return false;
+  out = std::move(text);
+  return true;
+}
+
 /// `choose` gets each key with its value in this mapping, and returns the value to read.
 template <class Choose>
 void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choose) {
-  const SettingValue order = choose(
-      "restart_order",
-      fields.custom<std::string>(
-          "restart_order", "`stop_first`, or `start_first` to stop an instance only when its replacement is ready."));
+  const SettingValue order =
+      choose("restart_order",
+             fields.custom<std::string>(
+                 "restart_order",
+                 "`start_first` stops an instance only when its replacement is ready, and is the default for a "
+                 "`program`. With `stop_first`, the default for a `command`, two versions never run at once."));
   if (SettingShape* shape = fields.described()) shape->words = {"start_first", "stop_first"};
-  if (order.is_written()) order.read(service.restart_order);
-  if (order.is_written() && !service.restart_order.empty()) order.one_of({"start_first", "stop_first"});
+  if (read_unless_empty(order, service.restart_order)) order.one_of({"start_first", "stop_first"});
   const auto add_timeout = [&](std::string_view key, std::string& out, std::string_view text) {
     const SettingValue value = choose(key, fields.custom<std::chrono::milliseconds>(key, text));
-    if (value.is_written()) value.read(out);
-    if (out.empty() || supervision_duration(out)) return;
+    if (!read_unless_empty(value, out) || supervision_duration(out)) return;
     value.refuse("expected 0 or a duration with a unit, up to 1h, such as 30s");
   };
   add_timeout("unresponsive_timeout", service.unresponsive_timeout,
-              "Restarts a process that has not answered for this long. 0 leaves it alone.");
+              "Restarts a process that has not answered for this long. 0 leaves it alone. Defaults to 2m.");
   add_timeout("drain_timeout", service.drain_timeout,
               "How long an instance may finish its requests. Defaults to what their deadlines need.");
   add_timeout("start_timeout", service.start_timeout,
               "How long an instance may take to become ready. 0 means the platform's limit.");
   add_timeout("min_healthy_time", service.min_healthy_time,
-              "How long a new instance must pass its checks before an old one stops.");
+              "How long a new instance must pass its checks before an old one stops. Defaults to 5s under `skerry "
+              "run`, and to 0 under `skerry dev`.");
   const SettingValue follows =
       choose("restart_on_secret_change",
-             fields.custom<bool>("restart_on_secret_change",
-                                 "Restarts the service when a file that its environment comes from changes."));
+             fields.custom<bool>(
+                 "restart_on_secret_change",
+                 "Restarts the service when a file that its environment comes from changes. Defaults to true."));
   if (follows.is_written()) follows.read(service.restart_on_secret_change);
 }
 
@@ -65,9 +74,7 @@ bool has_fixed_port(const ServiceEntry& service) {
   return service.port != 0 || (!api_port.empty() && api_port != "0");
 }
 
-bool is_released_in_place(const ServiceEntry& service) {
-  return service.slots > 0 || service.restart_order != "start_first";
-}
+bool is_released_in_place(const ServiceEntry& service) { return service.restart_order != "start_first"; }
 
 // Any route may lead to the service, through other services.
 std::chrono::milliseconds Supervision::drain_timeout_behind(std::chrono::milliseconds gateway) const {
@@ -84,10 +91,7 @@ void ServiceDefaults::declare(Fields& fields) {
 void declare_supervision(Fields& fields, ServiceEntry& service) {
   const bool names_port = fields.lookup("port").is_set() || !sidecar_option(service, "--api-port").empty();
   // Another program may read its data at its start, and save it only when it stops.
-  if (!names_port && service.command.empty())
-    use_edition_default("service_defaults.restart_order", service.restart_order);
-  use_edition_default("service_defaults.unresponsive_timeout", service.unresponsive_timeout);
-  use_edition_default("service_defaults.restart_on_secret_change", service.restart_on_secret_change);
+  if (!names_port && service.command.empty()) service.restart_order = "start_first";
   declare_supervision_keys(fields, service, [&](std::string_view key, const SettingValue& own) {
     const SettingValue* defaults = fields.rules().defaults;
     return own.is_written() || defaults == nullptr || (key == "restart_order" && names_port) ? own : (*defaults)[key];
