@@ -355,5 +355,26 @@ TEST(ProjectFile, refuses_a_key_without_effect) {
   EXPECT_EQ(warnings("platform: {kafka: '${NO_KAFKA:-a:1}', broker: {max_topics: 5}}"), 0U);
 }
 
+TEST(ProjectFile, an_unset_variable_is_a_mistake_wherever_it_stands) {
+  for (const char* place :
+       {"services: [{name: a, command: a, env: {A: '@'}}]", "services: [{name: a, command: a, env: ['A=@']}]",
+        "services: [{name: a, command: a, config: {a: ['@']}}]", "services: [{name: a, command: [a, '@']}]",
+        "services: [{name: a, command: [a, '${PORT},@']}]",
+        "platform: {mtls: true}\npolicies: [{from: '*', to: '*', path_prefix: '/@'}]"}) {
+    const auto with = [place](std::string_view reference) {
+      std::string text = place;
+      return problem_with(text.replace(text.find('@'), 1, reference));
+    };
+    EXPECT_TRUE(with("${NO_SUCH_NAME}").contains("NO_SUCH_NAME is not set")) << place;
+    EXPECT_EQ(with("${NO_SUCH_NAME:-a}"), "no problem") << place;
+  }
+}
+
+TEST(ProjectFile, a_word_of_a_command_keeps_only_its_port_and_what_is_escaped) {
+  const ProjectFile project =
+      parse_project_file("services: [{name: a, command: [a, '${PORT}:${NO_SUCH_NAME:-b}:${PORT}', '$${c}']}]").value();
+  EXPECT_EQ(project.services[0].command, (std::vector<std::string>{"a", "${PORT}:b:${PORT}", "${c}"}));
+}
+
 }  // namespace
 }  // namespace skerry::platform

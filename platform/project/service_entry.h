@@ -93,9 +93,9 @@ struct ServiceEntry {
   const std::string& stored_name() const { return data_name.empty() ? own_name() : data_name; }
 };
 
-/// `typed` is the same entry with numbers and booleans, which `config` needs. With `for_pods`, `env` and `config` are
-/// checked but stay empty, because their references are resolved elsewhere. `variables` are those of the project's
-/// `env_file`.
+/// `typed` is the same entry with numbers and booleans, which `config` needs. With `for_pods`, `command` stays as
+/// written, and `env` and `config` are checked but stay empty, because their references are resolved elsewhere.
+/// `variables` are those of the project's `env_file`.
 ServiceEntry read_service(const SettingValue& entry, const boost::json::value& typed, bool for_pods,
                           const Variables& variables);
 

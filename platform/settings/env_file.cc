@@ -93,7 +93,7 @@ Result<> add_assignments(std::string_view bytes, const std::filesystem::path& fo
       value = process_variable(entry.name).value_or(known[entry.name]);
     } else if (!entry.is_literal) {
       value = with_defaults_from(known, entry.value);
-      if (value) value = config::internal::expand_references(*value, folder, nullptr);
+      if (value) value = config::internal::expand_references(*value, folder);
     }
     if (!value) return fail(std::move(value).error().annotate(fmt::format("line {}", entry.line)));
     size += value->size();

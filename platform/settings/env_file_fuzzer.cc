@@ -15,7 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     (void)skerry::platform::with_defaults_from({{"A", "1"}}, entry.value);
     const auto text = skerry::platform::with_defaults_from({{"FUZZED", entry.value}}, "${FUZZED}${FUZZED}");
     if (!text) continue;
-    const auto expanded = skerry::config::internal::expand_references(*text, {}, nullptr);
+    const auto expanded = skerry::config::internal::expand_references(*text, {});
     SKERRY_CHECK(expanded && *expanded == entry.value + entry.value, "a value is never taken for syntax");
   }
   return 0;

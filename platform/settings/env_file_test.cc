@@ -33,7 +33,7 @@ TEST(EnvFile, a_mistake_names_its_line_and_no_value) {
 TEST(EnvFile, variables_resolve_only_what_the_environment_does_not) {
   const auto expanded = [](std::string_view text) {
     const Variables variables{{"ODD", "}${file:x}$"}, {"BLANK", ""}, {"PATH", "other"}};
-    return config::internal::expand_references(*with_defaults_from(variables, text), {}, nullptr).value_or("refused");
+    return config::internal::expand_references(*with_defaults_from(variables, text), {}).value_or("refused");
   };
   EXPECT_EQ(expanded("${ODD}${ODD:-no} $${ODD}"), "}${file:x}$}${file:x}$ ${ODD}");
   EXPECT_EQ(expanded("${BLANK}${BLANK:-usual}"), "usual");

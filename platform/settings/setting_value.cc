@@ -163,12 +163,8 @@ std::string SettingValue::text() const {
     refuse(kNoLocalAccess);
     return {};
   }
-  if (!document_->expansions.contains(value_)) {
-    std::vector<std::string> kept;
-    std::vector<std::string>* keeping = references == References::kForService ? &kept : nullptr;
-    document_->expansions.emplace(value_, config::internal::expand_references(written, rules_->folder, keeping));
-    for (const std::string& reason : kept) warn(reason + "; the service gets the reference as written");
-  }
+  if (!document_->expansions.contains(value_))
+    document_->expansions.emplace(value_, config::internal::expand_references(written, rules_->folder));
   return take(document_->expansions.at(value_)).value_or("");
 }
 

@@ -29,8 +29,6 @@ class SettingValue;
 enum class References : std::uint8_t {
   kVerbatim,
   kExpanded,
-  /// One that does not resolve may be a template of the service's own. It is kept, with a warning.
-  kForService,
   /// Another machine will resolve them, so whatever depends on such a value is not checked.
   kDeferred,
 };

@@ -120,7 +120,7 @@ void SupervisedInstance::finish(const std::string& cause) {
 Result<ProcessOptions> InstanceOptions::expanded_program() const {
   ProcessOptions expanded = program;
   for (const auto& [name, written] : released_variables) {
-    Result<std::string> value = config::internal::expand_references(written, project_folder, nullptr);
+    Result<std::string> value = config::internal::expand_references(written, project_folder);
     if (value && value->contains('\0')) value = fail(Error::invalid_argument("it has a NUL character"));
     if (!value) return fail(std::move(value).error().annotate("the release's variable " + name));
     expanded.environment[name] = *std::move(value);

@@ -20,7 +20,7 @@ std::set<std::string> referenced_files(const boost::json::value& section, const 
   const auto add = [&](std::string_view path) { files.insert((std::filesystem::path(folder) / path).string()); };
   if (text.starts_with(config::internal::kFileReference)) {
     const std::string_view path = text.substr(config::internal::kFileReference.size());
-    add(config::internal::expand_references(path, folder, nullptr).value_or(""));
+    add(config::internal::expand_references(path, folder).value_or(""));
   }
   constexpr std::string_view kStart = "${file:";
   for (std::size_t at = text.find(kStart); at != std::string_view::npos; at = text.find(kStart, at + 1)) {
@@ -41,7 +41,7 @@ std::map<std::string, std::string> referenced_values(const boost::json::value& s
   const std::string_view text = section.is_string() ? std::string_view(section.get_string()) : "";
   for (std::size_t at = text.find("${"); at != std::string_view::npos; at = text.find("${", at + 1)) {
     const std::string_view reference = text.substr(at, text.find('}', at) - at + 1);
-    std::string value = config::internal::expand_references(reference, folder, nullptr).value_or("");
+    std::string value = config::internal::expand_references(reference, folder).value_or("");
     if (value.size() >= kMinSecretBytes) values.emplace(std::move(value), reference);
   }
   return values;

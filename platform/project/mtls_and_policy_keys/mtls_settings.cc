@@ -108,7 +108,7 @@ std::optional<MtlsSettings> read_mtls_settings(const SettingValue& root) {
   std::optional<MtlsSettings> settings;
   read_setting(mtls, settings);
   const SettingValue list = policies.with({.folder = root.rules().folder,
-                                           .references = References::kForService,
+                                           .references = References::kExpanded,
                                            .needs_values = true,
                                            .is_unused = !settings});
   std::vector<Policy> read;

@@ -36,7 +36,7 @@ void add_verbatim(Fields& fields, std::string_view key, T& out, std::string_view
   if (value.is_written()) read_setting(value.with(References::kVerbatim), out);
 }
 
-/// The shell expands the variables of a string, and so also sees the service's own.
+/// Expands nothing.
 TextList read_command(const SettingValue& command) {
   if (!command.is_written()) return {};
   TextList words;
@@ -45,9 +45,22 @@ TextList read_command(const SettingValue& command) {
     value.read(word);
     if (!command.is_list()) return word.empty() ? TextList() : TextList{"/bin/sh", "-c", word};
     if (word == "$PORT") word = kPortReference;
-    if (!word.contains(kPortReference)) word = value.with(References::kForService).text();
   }
   return words;
+}
+
+/// The shell expands the variables of a string, and so also sees the service's own. Each instance gets its own port.
+void expand_command(const SettingValue& command, TextList& words) {
+  if (!command.is_list()) return;
+  auto word = words.begin();
+  for (const SettingValue& value : command.elements()) {
+    for (std::size_t at = word->rfind(kPortReference); at != std::string::npos;) {
+      if (at == 0 || (*word)[at - 1] != '$') word->insert(at, "$");
+      at = at == 0 ? std::string::npos : word->rfind(kPortReference, at - 1);
+    }
+    *word = value.holding(boost::json::string(*word)).text();
+    ++word;
+  }
 }
 
 std::string read_metadata(const SettingValue& metadata) {
@@ -262,10 +275,11 @@ ServiceEntry read_service(const SettingValue& entry, const boost::json::value& t
                           const Variables& variables) {
   ServiceEntry service;
   read_setting(entry, service);
-  const SettingValue own = entry.with(for_pods ? References::kVerbatim : References::kForService);
+  const SettingValue own = entry.with(for_pods ? References::kVerbatim : References::kExpanded);
   for (const auto& [name, value] : read_name_pairs(own["env"])) {
     if (!for_pods || value.is_set()) service.env[name] = read_variable(name, value, variables);
   }
+  if (!for_pods) expand_command(own["command"], service.command);
   if (!for_pods) add_variables_from_files(entry, variables, service);
   for (const char* name : {"SKERRY_SLOT", "SKERRY_SLOTS", "SKERRY_SLOT_DATA"}) {
     if (service.slots > 0 && service.env.contains(name))

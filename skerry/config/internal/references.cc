@@ -13,25 +13,20 @@ namespace skerry::config::internal {
 namespace {
 
 /// `reference` reaches from "${" to the first "}", or to the end of the value.
-Result<std::string> resolve_reference(std::string_view reference, const std::filesystem::path& folder,
-                                      std::vector<std::string>* kept) {
+Result<std::string> resolve_reference(std::string_view reference, const std::filesystem::path& folder) {
   constexpr std::string_view kNameCharacters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
-  const auto unresolved = [&](std::string reason) -> Result<std::string> {
-    if (kept == nullptr) return fail(Error(Code::kInvalidArgument, std::move(reason)));
-    kept->push_back(std::move(reason));
-    return std::string(reference);
-  };
   const bool is_complete = reference.ends_with('}') && reference.rfind("${") == 0;
   const std::string_view inner = is_complete ? reference.substr(2, reference.size() - 3) : "";
   if (inner.starts_with(kFileReference)) return read_secret(folder / inner.substr(kFileReference.size()));
   const std::string name(inner.substr(0, inner.find_first_not_of(kNameCharacters)));
   const std::string_view rest = inner.substr(name.size());
   if (name.empty() || (!rest.empty() && !rest.starts_with(":-") && !rest.starts_with(":?"))) {
-    return unresolved("expected ${NAME}, ${NAME:-default}, ${NAME:?message} or ${file:PATH}, or $${ for a literal ${");
+    return fail(Error(Code::kInvalidArgument,
+                      "expected ${NAME}, ${NAME:-default}, ${NAME:?message} or ${file:PATH}, or $${ for a literal ${"));
   }
   const char* value = std::getenv(name.c_str());  // NOLINT(concurrency-mt-unsafe): the library never sets a variable
   if (value != nullptr && (rest.empty() || *value != '\0')) return value;
-  if (rest.empty()) return unresolved(fmt::format("the environment variable {} is not set", name));
+  if (rest.empty()) return fail(Error::invalid_argument("the environment variable {} is not set", name));
   if (rest.starts_with(":-")) return std::string(rest.substr(2));
   return fail(Error::invalid_argument("the environment variable {} is empty or not set: {}", name, rest.substr(2)));
 }
@@ -45,8 +40,7 @@ Result<std::string> read_secret(const std::filesystem::path& path) {
   return text;
 }
 
-Result<std::string> expand_references(std::string_view text, const std::filesystem::path& folder,
-                                      std::vector<std::string>* kept) {
+Result<std::string> expand_references(std::string_view text, const std::filesystem::path& folder) {
   std::string expanded;
   while (!text.empty()) {
     if (text.starts_with("$${")) {
@@ -54,7 +48,7 @@ Result<std::string> expand_references(std::string_view text, const std::filesyst
       text.remove_prefix(3);
     } else if (text.starts_with("${")) {
       const std::string_view reference = text.contains('}') ? text.substr(0, text.find('}') + 1) : text;
-      Result<std::string> value = resolve_reference(reference, folder, kept);
+      Result<std::string> value = resolve_reference(reference, folder);
       if (!value) return value;
       expanded.append(*value);
       text.remove_prefix(reference.size());

@@ -2,13 +2,12 @@
 //
 // References in the values of a project file, which keep secrets out of it: ${NAME}, ${NAME:-default},
 // ${NAME:?message} and ${file:PATH}. They are expanded after the YAML is parsed, and only once, so a secret may hold
-// any character. No error or warning quotes a value.
+// any character. No error quotes a value.
 #pragma once
 
 #include <filesystem>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "skerry/base/result.h"
 
@@ -20,8 +19,7 @@ inline constexpr std::string_view kFileReference = "file:";
 Result<std::string> read_secret(const std::filesystem::path& path);
 
 /// Expands the references in `text`; "$${" is a literal "${". Files are relative to `folder`. An unset variable or
-/// unknown syntax is an error if `kept` is null. Otherwise that reference stays as written, and `kept` gets the reason.
-Result<std::string> expand_references(std::string_view text, const std::filesystem::path& folder,
-                                      std::vector<std::string>* kept);
+/// unknown syntax is an error.
+Result<std::string> expand_references(std::string_view text, const std::filesystem::path& folder);
 
 }  // namespace skerry::config::internal
