@@ -8,11 +8,11 @@
 #include <string_view>
 #include <utility>
 
-#include "platform/hosting/port_access.h"
 #include "platform/hosting/registry_access.h"
 #include "platform/identity/identity_issuer.h"
 #include "platform/project/sidecar_entry.h"
 #include "platform/supervisor/host_mode.h"
+#include "platform/supervisor/inherited_variables.h"
 #include "platform/supervisor/port_credentials.h"
 #include "skerry/kafka/properties.h"
 #include "skerry/process/internal/caller_rules.h"
@@ -65,22 +65,6 @@ Result<> read_start_timeout(DevSettings& settings) {
   }
   settings.start_timeout = std::chrono::seconds(seconds);
   return {};
-}
-
-bool is_otlp_setting(std::string_view name) { return name.starts_with("OTEL_EXPORTER_OTLP_"); }
-
-// The shell's OpenTelemetry settings were made for another program and another collector. A service with a collector
-// of its own keeps the connection settings, because credentials do not belong in the project file.
-bool is_withheld(std::string_view name, bool own_collector) {
-  static constexpr std::array<std::string_view, 7> kAlways{"OTEL_SERVICE_NAME",
-                                                           "OTEL_SDK_DISABLED",
-                                                           "OTEL_TRACES_EXPORTER",
-                                                           "OTEL_METRICS_EXPORTER",
-                                                           "OTEL_LOGS_EXPORTER",
-                                                           skerry::kafka::kConfigVariable,
-                                                           skerry::kafka::kPropertiesVariable};
-  if (is_otlp_setting(name)) return !own_collector || name.ends_with("_ENDPOINT");
-  return std::ranges::find(kAlways, name) != kAlways.end();
 }
 
 // An inherited service.name would give all services the same name in traces.
@@ -232,10 +216,6 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
                                    const Endpoints& endpoints) {
   ProcessOptions options;
   options.environment = service.env;
-  if (settings.options.is_production) {
-    options.withheld = {"NOTIFY_SOCKET",         "WATCHDOG_USEC",     "WATCHDOG_PID",
-                        kDashboardTokenVariable, kQueryTokenVariable, kAdminTokenVariable};
-  }
   const auto set_default = [&options](const char* name, const std::string& value) {
     if (!value.empty()) options.environment.try_emplace(name, value);
   };
@@ -285,10 +265,9 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   if (has_unshared_broker(settings) && variable_in(options.environment, "SKERRY_KAFKA") == endpoints.kafka)
     set_default(internal::kUnsharedBrokerVariable, "1");
   add_host_variables(options.environment, settings.options, service);
-  for (const auto& [name, value] : settings.inherited) {
-    if (is_withheld(name, own_collector)) options.withheld.push_back(name);
-    if (name == "OTEL_RESOURCE_ATTRIBUTES") options.environment.try_emplace(name, without_service_name(value));
-  }
+  if (const auto found = settings.inherited.find("OTEL_RESOURCE_ATTRIBUTES"); found != settings.inherited.end())
+    options.environment.try_emplace(found->first, without_service_name(found->second));
+  options.withheld = withheld_variables(settings.inherited, service, options.environment, own_collector);
   return options;
 }
 

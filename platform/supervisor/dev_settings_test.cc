@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "platform/project/supervision.h"
 
 namespace skerry::platform {
@@ -49,6 +51,36 @@ ProcessOptions environment_of_service(const std::string& keys, const Environment
 TEST(DevSettings, every_service_is_told_the_edition_2027) {
   for (const char* keys : {"program: a", "command: a", "program: a, env: {SKERRY_EDITION: ''}"})
     EXPECT_EQ(environment_of_service(keys).environment["SKERRY_EDITION"], "2027") << keys;
+}
+
+bool service_inherits(const std::string& keys, const std::string& name) {
+  return std::ranges::count(environment_of_service(keys, {{name, "x"}}).withheld, name) == 0;
+}
+
+TEST(DevSettings, a_service_inherits_what_describes_the_machine_and_no_secret) {
+  for (const char* keys : {"program: a", "command: a", "command: a, sidecar: true"}) {
+    for (const char* name : {"PATH", "HOME", "LC_ALL", "TZ", "https_proxy", "SSL_CERT_FILE", "LD_LIBRARY_PATH",
+                             "ASAN_OPTIONS", "SKERRY_LOG_LEVEL", "OTEL_TRACES_SAMPLER"})
+      EXPECT_TRUE(service_inherits(keys, name)) << keys << ": " << name;
+    for (const char* name :
+         {"TOKEN_SECRET", "PATH_KEY", "AWS_SECRET_ACCESS_KEY", "RESTIC_PASSWORD", "PGPASSWORD", "NACOS_PASSWORD",
+          "NOTIFY_SOCKET", "SKERRY_DASHBOARD_TOKEN", "SKERRY_KAFKA_USERS", "OTEL_EXPORTER_OTLP_HEADERS"})
+      EXPECT_FALSE(service_inherits(keys, name)) << keys << ": " << name;
+  }
+}
+
+TEST(DevSettings, a_service_inherits_what_it_names_and_the_login_of_its_engines) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"command: 'a --key $BANK_KEY'", "BANK_KEY"},
+      {"command: 'a --key ${BANK_KEY:-none}'", "BANK_KEY"},
+      {"program: a, env: {SKERRY_PLACEHOLDER_VARIABLES: 'DB, BANK_*'}", "BANK_KEY"},
+      {"program: a, env: {SKERRY_DATABASE: 'postgres://db/shop'}", "PGPASSWORD"},
+      {"program: a, env: {SKERRY_CONFIG: 'nacos://centre'}", "NACOS_PASSWORD"},
+      {"program: a, env: {OTEL_EXPORTER_OTLP_ENDPOINT: 'http://other'}", "OTEL_EXPORTER_OTLP_HEADERS"}};
+  for (const auto& [keys, name] : cases) {
+    EXPECT_TRUE(service_inherits(keys, name)) << keys;
+    for (const char* other : {"BANK", "PGP_KEY"}) EXPECT_FALSE(service_inherits(keys, other)) << keys << ": " << other;
+  }
 }
 
 }  // namespace

@@ -233,7 +233,10 @@ void ServiceEntry::declare(Fields& fields) {
       fields.custom<TextList>("command", "Instead of `program`: a shell command, or any program and its arguments."));
   declare_scale(fields, *this);
   declare_slots(fields, *this);
-  fields.custom<TextsByName, TextList>("env", "Environment variables. A list holds `NAME=value`.");
+  fields.custom<TextsByName, TextList>(
+      "env",
+      "Environment variables. A list holds `NAME=value`, and a name without a value passes on that variable of "
+      "`skerry`. Other secrets in its environment do not reach the service.");
   fields.add("env_file", env_files, "Files of `NAME=value` lines with further variables. `env` overrides them.");
   fields.custom("config", "The service's configuration, as the layer above its defaults.");
   fields.add("database_connections", database_connections,
