@@ -37,6 +37,8 @@ struct SidecarSettings {
   std::vector<events::internal::Trigger> subscriptions = {};
   /// Under mutual TLS, the callers whose x-skerry-auth-* headers reach the program.
   std::vector<std::string> auth_headers_from = {};
+  /// The start fails if the program listens on all addresses.
+  bool loopback_only = false;
 };
 
 }  // namespace skerry::platform

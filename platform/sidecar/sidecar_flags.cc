@@ -40,6 +40,8 @@ Result<> read_sidecar_flags(Service& app, SidecarSettings& settings) {
   std::string subscriptions;
   std::string trusted = kPlatformIdentity;
   read_flag(app, "--port", settings.port, "Port on which the program listens; 0 picks a free port for PORT");
+  read_flag(app, "--loopback-only", settings.loopback_only,
+            "Exit if the program listens on all addresses; skerry run sets this");
   read_flag(app, "--api-port", settings.api_port, "Port of the loopback API; 0 picks a free port");
   read_flag(app, "--http-proxy", settings.http_proxy, "Set HTTP_PROXY for the program");
   read_flag(app, "--subscribe", subscriptions, "Events for the program: TOPIC=PATH,... or a YAML list");

@@ -8,6 +8,7 @@
 #include "platform/project/project_file.h"
 #include "platform/sidecar/caller_headers.h"
 #include "platform/supervisor/command_port.h"
+#include "platform/supervisor/direct_calls.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
@@ -85,7 +86,18 @@ Task<> SidecarProgram::start(Environment environment) {
         "--health-check and --start-timeout",
         command.front(), settings_.start_timeout.count(), last_failure);
   }
+  co_await check_listener();
   healthy_.set(true);
+}
+
+Task<> SidecarProgram::check_listener() {
+  const auto look = [port = address_.port] { return listens_on_all_addresses(port); };
+  const Result<bool> is_open = co_await blocking(look).result();
+  if (!is_open) log::warning("the program may listen on all addresses", {{"error", is_open.error().message()}});
+  if (!is_open.value_or(false)) co_return;
+  const std::string problem = fmt::format("the program {}", kOpenPortProblem);
+  if (settings_.loopback_only) co_await Error(Code::kFailedPrecondition, problem);
+  log::warning(problem);
 }
 
 Task<> SidecarProgram::accompany() {

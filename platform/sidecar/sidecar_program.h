@@ -39,6 +39,7 @@ class SidecarProgram {
   Task<http::Response> handle(http::Request request);
 
  private:
+  Task<> check_listener();
   Task<> accompany();
   Task<> copy_output();
   Task<> probe();

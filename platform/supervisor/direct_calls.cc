@@ -14,6 +14,7 @@
 #include <charconv>
 #include <cstddef>
 #include <filesystem>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -81,7 +82,9 @@ void add_connection(std::string_view message, std::vector<CallerConnection>& fou
   }
 }
 
-Result<> add_connections(std::uint8_t family, std::uint16_t port, std::vector<CallerConnection>& found) {
+using VisitSocket = std::function<void(std::string_view message)>;
+
+Result<> visit_sockets_of(std::uint8_t family, std::uint16_t port, unsigned state, const VisitSocket& visit) {
   constexpr const char* kWhat = "cannot list TCP connections";
   const UniqueFd kernel(::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
   struct {
@@ -94,7 +97,7 @@ Result<> add_connections(std::uint8_t family, std::uint16_t port, std::vector<Ca
   request.filter.sdiag_family = family;
   request.filter.sdiag_protocol = IPPROTO_TCP;
   request.filter.idiag_ext = 1U << (INET_DIAG_INFO - 1U);
-  request.filter.idiag_states = 1U << TCP_ESTABLISHED;
+  request.filter.idiag_states = 1U << state;
   request.filter.id.idiag_sport = htons(port);
   if (!kernel || ::send(kernel.get(), &request, sizeof request, 0) < 0) return fail(system_error(errno, kWhat));
   std::string buffer(kDiagnosticsBufferBytes, '\0');
@@ -110,10 +113,23 @@ Result<> add_connections(std::uint8_t family, std::uint16_t port, std::vector<Ca
         if (error != 0) return fail(system_error(error, kWhat));
         return {};
       }
-      add_connection(message, found);
+      visit(message);
       skip_netlink_item(rest, header.nlmsg_len);
     }
   }
+}
+
+Result<> visit_sockets(std::uint16_t port, unsigned state, const VisitSocket& visit) {
+  // A program that listens on both families has IPv6 sockets for its IPv4 callers. A kernel may lack IPv6.
+  (void)visit_sockets_of(AF_INET6, port, state, visit);
+  return visit_sockets_of(AF_INET, port, state, visit);
+}
+
+// 0.0.0.0, :: or ::ffff:0.0.0.0.
+bool has_wildcard_address(std::string_view message) {
+  const auto socket = read_kernel_struct<inet_diag_msg>(message);
+  const auto& words = socket.id.idiag_src;
+  return words[0] == 0 && words[1] == 0 && (words[2] == 0 || words[2] == htonl(0xffff)) && words[3] == 0;
 }
 
 // Zero unless the descriptor is an IPv4 socket, which is how this process calls its services.
@@ -140,9 +156,8 @@ std::set<std::uint16_t> own_ports_connected_to(std::uint16_t port) {
 
 Result<std::vector<CallerConnection>> connections_to(std::uint16_t port, const RelayedCalls& relayed) {
   std::vector<CallerConnection> found;
-  if (Result<> added = add_connections(AF_INET, port, found); !added) return fail(std::move(added));
-  // A program that listens on both families has IPv6 sockets for its IPv4 callers. A kernel may lack IPv6.
-  (void)add_connections(AF_INET6, port, found);
+  const auto add = [&found](std::string_view message) { add_connection(message, found); };
+  if (Result<> added = visit_sockets(port, TCP_ESTABLISHED, add); !added) return fail(std::move(added));
   if (found.empty()) return found;
   const std::set<std::uint16_t> own = own_ports_connected_to(port);
   std::erase_if(found, [&](const CallerConnection& one) {
@@ -153,6 +168,13 @@ Result<std::vector<CallerConnection>> connections_to(std::uint16_t port, const R
     if (known != relayed.end() && one.state == CallState::kUnknown) one.state = known->second;
   }
   return found;
+}
+
+Result<bool> listens_on_all_addresses(std::uint16_t port) {
+  bool is_found = false;
+  const auto look = [&is_found](std::string_view message) { is_found = is_found || has_wildcard_address(message); };
+  if (Result<> visited = visit_sockets(port, TCP_LISTEN, look); !visited) return fail(std::move(visited));
+  return is_found;
 }
 
 bool may_carry_a_call(const CallerConnection& connection, const CallRules& rules) {

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <string_view>
 #include <vector>
 
 #include "skerry/base/result.h"
@@ -35,6 +36,13 @@ using RelayedCalls = std::map<std::uint16_t, CallState>;
 /// The connections that callers have opened to a TCP port. Those of this process are left out, unless they are
 /// `relayed`. Blocks. Fails if the kernel has no socket diagnostics.
 Result<std::vector<CallerConnection>> connections_to(std::uint16_t port, const RelayedCalls& relayed);
+
+/// Whether any machine that reaches this one can call the TCP port. Blocks, and fails like connections_to().
+Result<bool> listens_on_all_addresses(std::uint16_t port);
+
+/// Says what is wrong with such a program. It follows the program's name.
+inline constexpr std::string_view kOpenPortProblem =
+    "listens on all addresses, where callers get past the gateway; make it listen on the address in HOST";
 
 struct CallRules {
   /// With HTTP/2, the last data says nothing about the calls.

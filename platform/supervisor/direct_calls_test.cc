@@ -75,5 +75,15 @@ TEST(DirectCalls, only_a_certain_call_keeps_a_service_awake) {
   EXPECT_FALSE(carries_a_call({CallState::kUnanswered, 2s}, {.is_http2 = true}));
 }
 
+TEST(DirectCalls, the_kernel_tells_a_port_on_all_addresses_from_one_on_loopback) {
+  for (const in_addr_t ip : {INADDR_LOOPBACK, INADDR_ANY}) {
+    const UniqueFd listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    sockaddr_in address{.sin_family = AF_INET, .sin_port = 0, .sin_addr = {htonl(ip)}, .sin_zero = {}};
+    ASSERT_EQ(::bind(listener.get(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
+    ASSERT_EQ(::listen(listener.get(), 1), 0);
+    EXPECT_EQ(listens_on_all_addresses(ntohs(bound_address(listener).sin_port)).value(), ip == INADDR_ANY);
+  }
+}
+
 }  // namespace
 }  // namespace skerry::platform

@@ -131,12 +131,11 @@ Result<> apply_host_mode(DevSettings& settings) {
 }
 
 void add_host_variables(Environment& environment, const DevOptions& options, const ServiceEntry& service) {
+  const bool is_plain_command = !service.command.empty() && !service.sidecar;
+  if (is_plain_command) environment.try_emplace("HOST", service_ip(options));
   if (options.host_address.empty()) return;
   environment[internal::kHostAddressVariable] = options.host_address;
-  if (!service.command.empty() && !service.sidecar) {
-    environment.try_emplace("HOST", options.host_address);
-    return;
-  }
+  if (is_plain_command) return;
   for (const char* name : {"SKERRY_LISTEN", "SKERRY_ADMIN"})
     environment.try_emplace(name, net::HostPort{options.host_address, 0}.to_string());
 }

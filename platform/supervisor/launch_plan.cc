@@ -49,6 +49,12 @@ bool gets_resource_id(const DevSettings& settings, const ServiceEntry& service) 
          variable_in(service.env, "OTEL_EXPORTER_OTLP_METRICS_ENDPOINT").empty();
 }
 
+OpenPort open_port_rule(const DevSettings& settings, const ServiceEntry& service) {
+  const std::string host = variable_in(service.env, "HOST");
+  if (host == "0.0.0.0" || host == "::") return OpenPort::kAllowed;
+  return settings.options.is_production ? OpenPort::kRefused : OpenPort::kWarned;
+}
+
 void plan_command(const ServiceEntry& service, InstanceOptions& instance) {
   ProcessOptions& process = instance.program;
   process.arguments.assign(service.command.begin() + 1, service.command.end());
@@ -188,6 +194,8 @@ ProcessOptions launch_environment(const DevSettings& settings, const ServiceEntr
   if (service.command.empty()) return process;
   process.environment.try_emplace("OTEL_SERVICE_NAME", service.name);
   process.environment.try_emplace("SKERRY_GATEWAY", endpoints.gateway);
+  if (service.sidecar && open_port_rule(settings, service) == OpenPort::kRefused)
+    process.environment.try_emplace("SKERRY_SIDECAR_LOOPBACK_ONLY", "true");
   // Python would hold back output that goes to a pipe.
   process.environment.try_emplace("PYTHONUNBUFFERED", "1");
   // Worker processes share the id, and so their series. Deltas add up there, whereas totals would alternate.
@@ -222,6 +230,7 @@ Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& 
   plan.instance.gets_resource_id = gets_resource_id(settings, service);
   plan.instance.project_folder = std::filesystem::absolute(settings.project_file).parent_path();
   plan.instance.restart.rule = service.restart;
+  plan.instance.open_port = open_port_rule(settings, service);
   plan.instance.runs_once = service.once;
   plan.instance.limits = service.limits;
   plan.instance.controllers = settings.options.controllers;

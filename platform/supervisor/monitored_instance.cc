@@ -186,11 +186,12 @@ Task<> MonitoredInstance::watch_process() {
   step_since_ = system_now();
   probe_.reset();
   probe_failure_.reset();
-  if (!std::exchange(is_adopted_, false)) served_.emplace();
+  if (!is_adopted_) served_.emplace();
   registered_as_ = plan_.instance.service;
   const Defer exited([this] {
     if (plan_.registers_itself) withdraw_ended_process();
     step_ = Step::kNotRunning;
+    is_adopted_ = false;
     listing_.set_wanted(false);
     options_.on_change();
   });
@@ -275,9 +276,29 @@ Task<> MonitoredInstance::warn_of_open_admin_listener() {
       Tone::kWarning);
 }
 
+Task<bool> MonitoredInstance::accept_listener() {
+  if (plan_.instance.open_port == OpenPort::kAllowed) co_return true;
+  const auto look = [port = process_.port()] { return listens_on_all_addresses(port); };
+  const Result<bool> is_open = co_await blocking(look).result();
+  if (!is_open && is_open.error().code() == Code::kCancelled) co_await Error(is_open.error());
+  if (is_open && !*is_open) co_return true;
+  const std::string problem = is_open ? fmt::format("{}, or allow that with env: {{HOST: 0.0.0.0}}", kOpenPortProblem)
+                                      : "may listen on all addresses: " + is_open.error().message();
+  // An upgrade does not end a process that serves.
+  if (is_open && plan_.instance.open_port == OpenPort::kRefused && !is_adopted_) {
+    process_.kill("was killed because it " + problem);
+    co_return false;
+  }
+  const char* consequence = is_open ? "; skerry run refuses to start it" : "";
+  context_.terminal->note(process_.options().label, fmt::format("warning: it {}{}", problem, consequence),
+                          Tone::kWarning);
+  co_return true;
+}
+
 Task<> MonitoredInstance::register_and_watch() {
   address_ = net::HostPort{context_.ip, process_.port()}.to_string();
   co_await wait_until_healthy(*plan_.health_check, address_);
+  if (!co_await accept_listener()) co_return;
   co_await stay_healthy(*plan_.health_check, address_);
   const discovery::InstanceTraits& traits = plan_.traits;
   const discovery::Instance entry{.id = *process_.id().get(),

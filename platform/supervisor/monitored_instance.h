@@ -106,6 +106,8 @@ class MonitoredInstance {
   Task<> watch_own_registration();
   Task<> warn_of_open_admin_listener();
   Task<> register_and_watch();
+  /// Returns false after killing a process whose port is open to other machines.
+  Task<bool> accept_listener();
   Task<> wait_until_reachable();
   Task<> wait_for_registration();
   Task<> wait_for_way_around_registry();

@@ -42,6 +42,9 @@ struct RestartPolicy {
   RestartRule rule = {};
 };
 
+/// What becomes of a command that listens on all addresses.
+enum class OpenPort : std::uint8_t { kAllowed, kWarned, kRefused };
+
 struct InstanceOptions {
   /// The display name, such as "order-1".
   std::string label;
@@ -56,6 +59,7 @@ struct InstanceOptions {
   /// Passes a port in PORT, and in place of ${PORT} in the arguments: `port`, or a free one for each process.
   bool gets_port = false;
   std::uint16_t port = 0;
+  OpenPort open_port = OpenPort::kAllowed;
   /// It counts as ready when it has succeeded.
   bool runs_once = false;
   ResourceLimits limits = {};

@@ -229,8 +229,10 @@ void ServiceEntry::declare(Fields& fields) {
     if (fields.lookup("release_of").is_set()) fields.refuse("data_name", "a release has the data of its service");
   }
   fields.add("program", program, "An executable that uses the Skerry library, next to the file or next to `skerry`.");
-  command = read_command(
-      fields.custom<TextList>("command", "Instead of `program`: a shell command, or any program and its arguments."));
+  command = read_command(fields.custom<TextList>(
+      "command",
+      "Instead of `program`: a shell command, or any program and its arguments. It listens on `HOST` and `PORT`. "
+      "`skerry run` ends one that listens on all addresses, unless its `env` sets `HOST` to `0.0.0.0`."));
   declare_scale(fields, *this);
   declare_slots(fields, *this);
   fields.custom<TextsByName, TextList>(
