@@ -35,7 +35,7 @@ skerry_library(platform_gateway
        explain/explain.cc explain/mismatch.cc forwarding/upgrades.cc own_stages/own_stages.cc stage/explaining.cc
        tcp/pass_through.cc tcp/relay.cc tcp/tcp_routes.cc tcp/tcp_server.cc tcp/tcp_settings.cc transcoding/grpc_web.cc
        combinations/unused_keys.cc combinations/open_routes.cc combinations/protections.cc
-       combinations/sample_router.cc stage/sockets.cc reload/lost_protections.cc
+       combinations/sample_router.cc stage/sockets.cc reload/lost_protections.cc delivery_path.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
        skerry::gateway_interface skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::config_centres skerry::disk skerry::grpc skerry::grpc_services skerry::process

@@ -104,6 +104,8 @@ struct SupervisedServices {
   std::map<std::string, std::shared_ptr<RequestGate>> gates = {};
   /// These are called over HTTP/1.1, unless a route names its protocol.
   std::set<std::string> http1 = {};
+  /// Where triggers post events, by service. Only a route that names such a path takes clients there.
+  std::multimap<std::string, std::string> delivery_paths = {};
 };
 
 }  // namespace skerry::platform::gateway

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <utility>
 
+#include "platform/gateway/delivery_path.h"
 #include "platform/project/project_file.h"
 #include "platform/sidecar/caller_headers.h"
 #include "platform/supervisor/command_port.h"
@@ -19,6 +20,7 @@
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/discovery/internal/probes.h"
 #include "skerry/discovery/internal/repeated_check.h"
+#include "skerry/http/http_error.h"
 #include "skerry/http/limit.h"
 #include "skerry/process/internal/start_progress.h"
 #include "skerry/resilience/retry_after.h"
@@ -214,6 +216,10 @@ Task<http::Response> SidecarProgram::handle(http::Request request) {
 }
 
 Task<http::Response> SidecarProgram::forward(http::Request request) {
+  for (const events::internal::Trigger& subscription : settings_.subscriptions) {
+    if (gateway::may_pass_for_event(request, subscription.url.path))
+      co_return http::http_error(404, "no route for {} {}", request.method, request.path());
+  }
   if (const auto problem = problem_.get(); !problem->empty()) {
     co_return retry_after(1s, Error::unavailable("the program of {} {}", settings_.service, *problem));
   }

@@ -102,6 +102,10 @@ gateway::SupervisedServices Supervisor::gateway_settings() const {
     supervised.gates.emplace(service->entry().name, service->gate());
     if (service->is_http1()) supervised.http1.insert(service->entry().name);
   }
+  const std::shared_ptr<const DevSettings> applied = settings();
+  for (const events::internal::Trigger& trigger : applied->project.triggers) {
+    if (!trigger.service.empty()) supervised.delivery_paths.emplace(trigger.service, trigger.url.path);
+  }
   return supervised;
 }
 

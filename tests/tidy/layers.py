@@ -56,7 +56,7 @@ PLATFORM: dict[str, set[str]] = {
     "operations": {"dashboard", "gateway", "kafka", "project"},
     "supervisor": {"child", "collector", "dashboard", "gateway", "scaling", "terminal", "hosting", "project",
                    "identity", "settings"},
-    "sidecar": {"child", "project", "supervisor"},
+    "sidecar": {"child", "gateway", "project", "supervisor"},
     "check": {"settings", "collector", "gateway", "hosting", "project", "supervisor"},
     "image": {"child", "hosting", "project", "supervisor"},
     "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},

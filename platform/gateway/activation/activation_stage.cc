@@ -1,21 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The stage for a supervised service: it holds each request at the service's RequestGate until an
-// instance has room. The route's deadline starts after that.
+// instance has room. The route's deadline starts after that. It also keeps clients away from the paths at which the
+// service receives events.
 #include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "platform/gateway/delivery_path.h"
 #include "platform/gateway/request_gate.h"
 #include "platform/gateway/stage/feature.h"
+#include "skerry/http/http_error.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
 class ActivationStage final : public Stage {
  public:
-  explicit ActivationStage(std::shared_ptr<RequestGate> gate) : gate_(std::move(gate)) {}
+  ActivationStage(std::shared_ptr<RequestGate> gate, std::vector<std::string> closed_paths)
+      : gate_(std::move(gate)), closed_paths_(std::move(closed_paths)) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
+    for (const std::string& path : closed_paths_) {
+      if (may_pass_for_event(context->request, path))
+        co_await http::http_error(404, "no route for {} {}", context->request.method, context->request.path());
+    }
     std::shared_ptr<const void> ticket = co_await gate_->enter();
     http::Response response = co_await next(context);
     const bool is_stream = response.upgrade || response.ends_with_server;
@@ -25,13 +35,21 @@ class ActivationStage final : public Stage {
 
  private:
   const std::shared_ptr<RequestGate> gate_;
+  const std::vector<std::string> closed_paths_;
 };
 
 Result<StagePtr> make_activation_stage(Setup& setup, const Route& route) {
   const auto& gates = setup.settings<SupervisedServices>().gates;
   const auto found = gates.find(route.service);
   if (found == gates.end()) return nullptr;
-  return std::make_shared<ActivationStage>(found->second);
+  std::vector<std::string> closed_paths;
+  for (const auto& [service, path] : setup.settings<SupervisedServices>().delivery_paths) {
+    // The prefix / names no path in particular.
+    const bool is_named =
+        route.path_prefix != "/" && !route.pattern().empty() && is_same_delivery_path(route.pattern(), path);
+    if (service == route.service && !is_named) closed_paths.push_back(path);
+  }
+  return std::make_shared<ActivationStage>(found->second, std::move(closed_paths));
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
 
+#include "platform/gateway/delivery_path.h"
 #include "platform/gateway/request_gate.h"
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/async/sleep.h"
@@ -109,6 +110,44 @@ TEST(Activation, a_refusal_ends_the_wait_and_lasts_until_there_is_capacity) {
     co_await expect_answer(fixture, 503, "START_FAILED");
     gate->set_capacity(1);
     co_await expect_answer(fixture, 200, "/a");
+  });
+}
+
+TEST(DeliveryPath, covers_every_spelling_and_leaves_the_rest_of_the_program_open) {
+  const auto is_closed = [](const char* method, const char* target, std::string_view header = "accept") {
+    http::Request request;
+    request.method = method;
+    request.target = target;
+    EXPECT_TRUE(request.headers.add(header, "1"));
+    return may_pass_for_event(request, "/events");
+  };
+  for (const char* target : {"/events", "/events/", "/events?a=1", "/EVENTS", "//events", "/%65vents", "/events;a",
+                             "/./events", "/a/../events", "/a/%2e%2e%2fevents", "/../events", "/events%00a"}) {
+    for (const char* method : {"POST", "PUT", "DELETE"}) EXPECT_TRUE(is_closed(method, target)) << target;
+    EXPECT_FALSE(is_closed("GET", target)) << target;
+    EXPECT_TRUE(is_closed("GET", target, "ce-id")) << target;
+  }
+  for (const char* target : {"/", "/events2", "/a/events"}) EXPECT_FALSE(is_closed("POST", target, "ce-id")) << target;
+  EXPECT_FALSE(is_closed("POST", "/events/7"));
+  EXPECT_TRUE(is_closed("POST", "/events/7", "ce_id"));
+}
+
+TEST(DeliveryPath, only_a_route_that_names_it_takes_clients_there) {
+  with_gateway([](Fixture* fixture) -> Task<> {
+    const auto gate = std::make_shared<RequestGate>(RequestGateOptions{.service = "web"});
+    gate->set_capacity(1);
+    SupervisedServices supervised;
+    supervised.gates["web"] = gate;
+    for (const char* path : {"/events", "/hook"}) supervised.delivery_paths.emplace("web", path);
+    fixture->base.settings.set(std::move(supervised));
+    Event release;
+    release.set();
+    (void)co_await fixture->serve("web", [&release](http::Request) { return serve_after(&release); });
+    co_await fixture->start_yaml("routes: [{path_prefix: /, service: web}, {path: /hook, service: web}]");
+    for (const std::string_view path : {"/events", "/hook", "/orders"}) {
+      const Answer answer = co_await fixture->ask("POST", std::string(path));
+      EXPECT_EQ(answer.status, path == "/events" ? 404 : 200) << path;
+    }
   });
 }
 
