@@ -285,7 +285,8 @@ Task<> DevSession::check_routes() {
 }
 
 Task<> DevSession::announce(StartupProgress progress) {
-  if (!progress.failures.empty()) {
+  // In production the cause may pass, like a database that starts late, and somebody must be left to send the alert.
+  if (!progress.failures.empty() && !settings_.options.is_production) {
     co_await Error::failed_precondition("all services failed to start:\n{}",
                                         fmt::format("{}", fmt::join(progress.failures, "\n")));
   }
