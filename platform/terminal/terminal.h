@@ -66,7 +66,7 @@ class Terminal {
   void show(std::string_view label, std::string_view line);
   /// The number of lines that were dropped because standard output was too slow.
   std::uint64_t dropped() const;
-  /// Blocks until the queued lines have been written.
+  /// Blocks until the queued lines have been written, or for a few seconds if nobody reads them.
   void flush();
   /// What goes to the collector. say() and terminal_sink() add their lines to it, and show() does not.
   OutputQueue& output() { return output_; }

@@ -2,14 +2,18 @@
 #include "skerry/telemetry/log.h"
 
 #include <boost/json/value.hpp>
+#include <fcntl.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <mutex>
 #include <vector>
 
 #include "skerry/base/json.h"
+#include "skerry/base/unique_fd.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::telemetry {
@@ -160,15 +164,22 @@ TEST(Log, the_stream_sink_writes_every_line_before_it_ends) {
 }
 
 TEST(Log, the_stream_sink_drops_the_oldest_lines_while_its_stream_is_blocked) {
-  ::testing::internal::CaptureStderr();
+  std::array<int, 2> ends{};
+  ASSERT_EQ(::pipe(ends.data()), 0);
+  const UniqueFd reader(ends[0]);
+  const UniqueFd original(::dup(STDERR_FILENO));
+  ::dup2(UniqueFd(ends[1]).get(), STDERR_FILENO);
+  const std::string filler(static_cast<std::size_t>(::fcntl(STDERR_FILENO, F_GETPIPE_SZ)), ' ');
+  EXPECT_EQ(::write(STDERR_FILENO, filler.data(), filler.size()), std::ssize(filler));
   std::unique_ptr<LogSink> sink = make_stream_sink(LogTarget::kStderr);
   constexpr std::size_t kLines = kMaxQueuedLogLines + 100;
-  ::flockfile(stderr);
   for (std::size_t i = 1; i <= kLines; ++i) sink->write(std::to_string(i));
   const std::uint64_t dropped = sink->dropped();
-  ::funlockfile(stderr);
+  std::string text;
+  const std::string last = std::to_string(kLines) + "\n";
+  for (char byte = 0; !text.ends_with(last) && ::read(reader.get(), &byte, 1) == 1;) text += byte;
   sink.reset();
-  const std::string text = ::testing::internal::GetCapturedStderr();
+  ::dup2(original.get(), STDERR_FILENO);
   EXPECT_GE(dropped, 99U);
   EXPECT_EQ(std::ranges::count(text, '\n') + dropped, kLines);
   EXPECT_TRUE(text.ends_with(std::to_string(kLines) + "\n"));
