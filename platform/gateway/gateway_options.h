@@ -4,7 +4,6 @@
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -31,19 +30,17 @@ struct GatewayOptions {
   ForwarderLimits limits = {};
   /// The limits of the client-facing server. A body over max_body_bytes is rejected with 413.
   http::ServerOptions server = {};
-  /// Trusts and extends incoming X-Forwarded-* and Forwarded headers. Set it only behind a trusted proxy.
-  bool trust_forwarded = false;
   /// Serves GET /openapi.json by fetching every service's OpenAPI document and merging the parts that the routes
-  /// expose. A route that covers this path takes precedence.
+  /// expose. A route that names this path takes precedence.
   bool openapi = false;
-  /// Like `trust_forwarded`, but only for these peers. Services then find the client's address in X-Real-IP.
+  /// The peers that may send `trusted_headers`. With any, services find the client's address in X-Real-IP.
   TrustedProxies trusted_proxies = {};
   /// For features that keep data in the registry. May be null.
   std::shared_ptr<skerry::etcd::Client> registry = nullptr;
   Sections settings = {};
-  /// If set, the only headers in which a trusted proxy may describe a request, in lower case. If X-Forwarded-Host is
-  /// among them, it replaces Host. If not set, such a proxy's forwarding headers are all passed on.
-  std::optional<std::vector<std::string>> trusted_headers = std::nullopt;
+  /// The only headers in which a trusted proxy may describe a request, in lower case. If X-Forwarded-Host is among
+  /// them, it replaces Host.
+  std::vector<std::string> trusted_headers = {"x-forwarded-for", "x-forwarded-proto"};
 
   void declare(Fields& fields);
 };

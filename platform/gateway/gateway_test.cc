@@ -24,14 +24,15 @@ TEST_P(GatewayTest, forwards_requests_unchanged_by_longest_prefix) {
     co_await fixture->serve("order", echo_request_line);
     co_await fixture->serve("archive", echo_request_line);
     co_await fixture->start(
-        {.routes = {{.path_prefix = "/api/orders", .service = "order", .protocol = protocols.out},
-                    {.path_prefix = "/api/orders/archive", .service = "archive", .protocol = protocols.out}}});
+        {.routes = {
+             {.path_prefix = "/api/orders", .service = "order", .protocol = protocols.out, .preserve_host = false},
+             {.path_prefix = "/api/orders/archive", .service = "archive", .protocol = protocols.out}}});
     http::Client client({.protocol = protocols.in});
     const Answer read = co_await fixture->ask(&client, fixture->request("GET", "/%61pi/orders/a%20b?x=1&y=%2F..&z"));
     EXPECT_EQ(read.status, 200);
     EXPECT_EQ(read.body, "GET /%61pi/orders/a%20b?x=1&y=%2F..&z order ");
     const Answer written = co_await fixture->ask(&client, fixture->request("PUT", "/api/orders/archive/7", "bytes"));
-    EXPECT_EQ(written.body, "PUT /api/orders/archive/7 archive bytes");
+    EXPECT_EQ(written.body, fmt::format("PUT /api/orders/archive/7 {} bytes", fixture->address.to_string()));
     const Answer patched = co_await fixture->ask(&client, fixture->request("PATCH", "/api/orders/archives"));
     EXPECT_EQ(patched.body, "PATCH /api/orders/archives order ");
   });

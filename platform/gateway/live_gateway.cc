@@ -22,7 +22,6 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
 #include "skerry/config/internal/followed_document.h"
 #include "skerry/config/internal/local_copy.h"
@@ -85,15 +84,6 @@ Result<boost::json::value> parse_followed_document(const std::optional<std::stri
     return fail(Error::invalid_argument("the gateway does not decrypt secrets; keep them in the project file"));
   }
   return config::parse_yaml_as_strings(text.value_or(""));
-}
-
-/// The keys that need a restart, if the rest of `next` must wait with them. Its routes may rely on a new `tls`.
-std::string keys_that_hold_back(const boost::json::value& running, const boost::json::value& next) {
-  const auto has_tls = [](const boost::json::value& section) {
-    return section.is_object() && section.get_object().contains("tls") && section.at("tls").is_object();
-  };
-  const bool waits = edition::has("gateway.whole_reloads") || (has_tls(next) && !has_tls(running));
-  return waits ? changes_that_need_a_restart(running, next) : "";
 }
 
 /// Notices services that only a feature names, such as a mirror or an identity provider.
@@ -433,7 +423,7 @@ Task<GatewayOptions> LiveGateway::read_version(std::vector<Document*> changed, s
   });
   co_await check_registry(settings);
   if (std::ranges::count(changed, &file_) > 0) {
-    file_.held_for = keys_that_hold_back(options_.section, version(file_));
+    file_.held_for = changes_that_need_a_restart(options_.section, version(file_));
     if (!file_.held_for.empty())
       co_await Error::failed_precondition("{}: this change needs a restart, and the whole version waits for it",
                                           file_.held_for);
@@ -446,9 +436,7 @@ Task<GatewayOptions> LiveGateway::read_version(std::vector<Document*> changed, s
   const std::set<std::string> losses = co_await blocking([&] {
     return std::ranges::any_of(changed, is_edited) ? lost_protections(settings_, settings) : std::set<std::string>();
   });
-  if (!losses.empty() && edition::has("gateway.keeps_protections"))
-    co_return Error(Code::kInvalidArgument, *losses.begin());
-  warnings->insert(warnings->end(), losses.begin(), losses.end());
+  if (!losses.empty()) co_return Error(Code::kInvalidArgument, *losses.begin());
   co_return std::move(settings);
 }
 
@@ -476,8 +464,6 @@ Task<> LiveGateway::apply(std::vector<Document*> changed, std::function<bool()> 
       log::info("gateway configuration applied", {{"source", document->name}, {"change", "routes"}});
     }
   }
-  const std::string keys = changes_that_need_a_restart(options_.section, file_.applied);
-  if (!keys.empty()) log::warning("these gateway settings take effect after a restart", {{"keys", keys}});
   if (has_registry_answered_ && !options_.copy_file.empty() && !changed.empty() && changed.back() != &file_)
     co_await save_copy();
   const auto discard = [&] {
@@ -529,12 +515,12 @@ void LiveGateway::report() {
                {{"source", document.name}})
         .set(document.refusal.empty() ? 1 : 0);
   };
-  const std::string keys = file_.held_for.empty() ? changes_that_need_a_restart(options_.section, file_.applied)
-                                                  : file_.held_for + "; all other changes wait too";
   if (file_.candidate && file_.refusal.empty()) {
     add(file_, "waiting", "it applies with the rest of the project file; see skerry ctl status");
+  } else if (!file_.held_for.empty()) {
+    add(file_, "restart_needed", file_.held_for + "; all other changes wait too");
   } else {
-    add(file_, keys.empty() ? "applied" : "restart_needed", keys);
+    add(file_, "applied", "");
   }
   if (is_document_lost_) {
     add(*registry_, "lost", "the registry restarted without the document, which this gateway keeps; put it back");

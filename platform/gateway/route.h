@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "platform/gateway/sections.h"
@@ -54,8 +55,8 @@ struct Route {
   /// across routes and reloads.
   std::shared_ptr<net::TlsClient> tls = nullptr;
   Sections settings = {};
-  /// Sends the client's Host upstream, instead of the service's name or the URL's host.
-  bool preserve_host = false;
+  /// Sends the client's Host upstream, instead of the service's name or the URL's host. See sends_clients_host().
+  bool preserve_host = true;
   /// If false, a gRPC call is a request like any other, with the same limits and timeouts.
   bool grpc = true;
   /// Whether the route also takes /health, /ready, /metrics and /debug.
@@ -65,10 +66,12 @@ struct Route {
   /// Headers and query parameters whose whole value must match an RE2 expression.
   std::map<std::string, std::string> match_headers_regex = {};
   std::map<std::string, std::string> match_query_regex = {};
-  /// What `preserve_host` is for an upstream other than an https URL, unless the key is written.
-  std::optional<bool> usual_preserve_host = std::nullopt;
+  /// Whether the route or the defaults have written `preserve_host`.
+  bool sets_preserve_host = false;
   /// Whether a request must have a final slash exactly if `path` has one.
   bool match_slash = false;
+  /// Whether the route takes /health and /ready even without `admin_paths`.
+  bool health_paths = false;
   /// See combinations/protections.h. Null unless the route was read from a document.
   std::shared_ptr<const Demands> demands = nullptr;
 
@@ -80,8 +83,10 @@ struct Route {
   std::string conditions() const;
   /// The deadline that applies without `deadline`, except to gRPC.
   std::chrono::milliseconds usual_deadline(std::chrono::milliseconds of_gateway) const;
-  /// Call it when `url` has changed.
-  void apply_usual_preserve_host();
+  /// `preserve_host`, which holds for an https URL only if it is written.
+  bool sends_clients_host() const;
+  /// Whether this is an admin path that the route does not take. Precondition: as for is_internal_path().
+  bool hides(std::string_view canonical) const;
   void declare(Fields& fields);
 };
 

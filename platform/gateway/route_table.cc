@@ -13,7 +13,6 @@
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/route_tree.h"
 #include "platform/gateway/routing/upstream.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
 
@@ -113,7 +112,7 @@ void tell_apart_by_listeners(std::vector<Route>& routes) {
 
 /// Whether another reading of a path leaves the route `found`.
 bool leaves_route(const RouteTree::Entry& found, const RouteTree::Lookup& reading) {
-  if (is_internal_path(reading.key) && !found.route->admin_paths) return true;
+  if (found.route->hides(reading.key)) return true;
   if (!reading.ambiguity.empty() || !reading.allow.empty()) return true;
   const auto has_stages = [](const Route* passed) { return !passed->settings.empty(); };
   if (reading.found == nullptr && std::ranges::any_of(reading.in_other_case, has_stages)) return true;
@@ -168,7 +167,7 @@ struct RouteTable::Index {
     if (lookup.found != nullptr && is_event_path(key) && !is_event_path(lookup.found->route->pattern())) {
       lookup.found = nullptr;
     }
-    if (is_internal_path(key) && (lookup.found == nullptr || !lookup.found->route->admin_paths)) {
+    if (lookup.found == nullptr ? is_internal_path(key) : lookup.found->route->hides(key)) {
       lookup.found = nullptr;
       lookup.allow.clear();
     }
@@ -176,11 +175,11 @@ struct RouteTable::Index {
   }
 
   /// A wider route must not open what a narrower one keeps to other listeners.
-  bool may_take_over(const RouteTree::Lookup& served) const {
+  static bool may_take_over(const RouteTree::Lookup& served) {
     return std::ranges::all_of(served.closed, [&](const auto& passed) {
       const auto& [node, closed] = passed;
       if (node == served.node && served.deciding->overlaps(*closed)) return true;
-      return matches_listeners && !may_share_content(*served.deciding->route, *closed->route);
+      return !may_share_content(*served.deciding->route, *closed->route);
     });
   }
 
@@ -205,7 +204,6 @@ struct RouteTable::Index {
   RouteTree any_host;
   std::size_t expressions = 0;
   bool has_patterns = false;
-  const bool matches_listeners = edition::has("gateway.match_listeners");
 };
 
 RouteTable::RouteTable() : index_(std::make_shared<Index>()) {}

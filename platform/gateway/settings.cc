@@ -13,7 +13,6 @@
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/features.h"
 #include "platform/settings/objection.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -69,7 +68,7 @@ void read_section(const SettingValue& written, GatewayOptions& options) {
   if (defaults.is_set() && !defaults.is_mapping()) defaults.refuse("expected a mapping of route keys");
   ReadingRules rules = section.rules();
   rules.defaults = &defaults;
-  if (edition::has("gateway.needs_values")) rules.needs_values = true;
+  rules.needs_values = true;
   if (defaults.is_written() && !defaults.is_set())
     object_to(defaults, "the key has no value; give it one or remove it");
   const SettingValue whole = section.with(std::move(rules));
@@ -210,11 +209,12 @@ std::string settings_reference() {
   }
   std::string restart;
   for (const std::string& key : keys_that_need_a_restart()) restart += (restart.empty() ? "`" : ", `") + key + "`";
-  return fmt::format(R"(# Gateway configuration reference
+  return fmt::format(R"(# Gateway keys
 
-`skerry gateway reference` prints this page. [The gateway](../gateway.md) explains how the keys work together.
+`skerry gateway reference` prints this page. [Routing](../operate/gateway/routing.md) shows how the keys work
+together, and [the gateway's rules](gateway.md) has the details.
 
-[Durations and sizes](../../reference/project-file.md#durations-and-sizes) have units, as in `1h30m` and `8MiB`. A
+[Durations and sizes](project-file.md) have units, as in `1h30m` and `8MiB`. A
 path is relative to the project file. Any value may contain `${{NAME}}` or `${{file:PATH}}`, and a secret may also be
 `file:PATH`. An optional mapping accepts `true` for its defaults and `false` for none. Unknown keys are errors.
 

@@ -81,7 +81,7 @@ TEST_F(GatewayAuth, moves_a_token_from_other_places_to_its_header) {
   run(kTokenPlaces, [this]() -> Task<> {
     co_await f->serve("line", echo_request_line);
     co_await f->reload_yaml(std::string(kTokenPlaces) +
-                            "\n- {path: /line, service: line, auth: {any_of: [prefixed, main]}}");
+                            "\n- {path: /line, service: line, preserve_host: false, auth: {any_of: [prefixed, main]}}");
     const std::string token = FakeIssuer::token(issuer.key);
     const std::string forwarded = "[authorization: Bearer " + token + "]";
     Answer answer = co_await expect(200, "/private", {{"x-token", "key " + token}, {"cookie", "a=1; jwt=stale"}});
@@ -309,7 +309,7 @@ TEST(GatewayAuthSettings, mistakes_are_refused_without_quoting_secrets) {
   const std::array<const char*, 3> cases[] = {
       {"api_key: true", "auth: mian", "unknown provider"},
       {"api_key: true", "auth: {any_of: []}", "name a provider"},
-      {"api_key: true", "allow: {roles: [a]}", "needs a known caller"},
+      {"api_key: true", "auth: none, allow: {roles: [a]}", "needs a known caller"},
       {"api_key: true", "auth: {any_of: [main], optional: true}, allow: {roles: [a]}", "needs a known caller"},
       {"api_key: true", "auth: main, allow: {roles: []}", "empty rule"},
       {"api_key: true", "auth: main, allow: {subjects: ['{id}']}", "no parameter {id}"},

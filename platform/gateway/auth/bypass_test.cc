@@ -188,9 +188,9 @@ TEST(GatewayBypass, any_caller_may_use_a_route_that_drops_the_default_rules) {
   expect_probes("[{path: /, auth: sso, allow: any}]", {{200, "/"}});
 }
 
-TEST(GatewayBypass, a_value_that_came_out_empty_gets_a_warning) {
+TEST(GatewayBypass, a_value_that_came_out_empty_is_refused) {
   const std::pair<const char*, std::string_view> cases[] = {
-      {"defaults: {auth: a}\nroutes: [{path: /, auth: }]", "routes[0]: auth has no value"},
+      {"defaults: {auth: a}\nroutes: [{path: /, auth: }]", "auth has no value"},
       {"defaults: {allow: {roles: [a]}}\nroutes: [{path: /, allow: }]", "allow has no value"},
       {"defaults: {auth: }\nroutes: [{path: /a}, {path: /b}]", "gateway.defaults.auth: the key has no value"},
       {"routes: [{path: /, auth: }]", "routes[0].auth: the key has no value"},
@@ -201,10 +201,17 @@ TEST(GatewayBypass, a_value_that_came_out_empty_gets_a_warning) {
       {"routes: [{path: /, hosts: []}]", "hosts is empty"},
       {"routes: [{path: /, match_headers: {}}]", "match_headers is empty"},
       {"auth: {a: {introspection: {url: 'http://a', client_id: a, client_secret: a, audience: ''}}}",
-       "audience is empty"},
+       "audience is empty"}};
+  for (const auto& [yaml, expected] : cases)
+    EXPECT_TRUE(refusal_of(yaml).contains(expected)) << yaml << ": " << refusal_of(yaml);
+}
+
+TEST(GatewayBypass, a_setting_that_is_probably_a_mistake_gets_a_warning) {
+  const std::pair<const char*, std::string_view> cases[] = {
       {"auth: {a: {forward: {url: 'http://a', request_headers: [Host]}}}", "cannot be passed on"},
       {"routes: [{path: /, cors: {origins: ['*'], allowed_headers: [x-*]}}]", "as a pattern"},
-      {"trusted_proxies: [127.0.0.1]", "without trusted_headers"},
+      {"trusted_proxies: [127.0.0.1]\nroutes: [{path: /, match_headers: {X-Forwarded-Proto: https}}]", ""},
+      {"trusted_proxies: [127.0.0.1]\nroutes: [{path: /, match_headers: {X-Real-IP: 10.*}}]", "never matches"},
       {"trusted_proxies: [127.0.0.1]\ntrusted_headers: [cf-connecting-ip]", "count as one"},
       {"routes: [{path: /, match_headers: {X-Real-IP: 10.*}}]", "routes[0] never matches"},
       {"routes: [{path: /, timeouts: {first_byte: 1m}}]", "raise deadline_ms"},
@@ -237,7 +244,7 @@ TEST(GatewayBypass, settings_that_only_seem_to_protect_are_refused) {
       {"{path: /, allow: []}", "empty rule"},
       {"{path: /, allow: false}", "empty rule"},
       {"{path: /, allow: {scopes: [a], subjects: []}}", "empty rule"},
-      {"{path: /, allow: null}", ""},
+      {"{path: /, allow: null}", "has no value"},
       {"{path: /, match_headers: {X-Skerry-Auth-Roles: admin}}", "forged"},
       {"{path_prefix: /admin}, {auth: none}", "could bypass"},
       {"{path_prefix: /admin, allow: {roles: [a]}}, {service: app}", "could bypass"},

@@ -41,9 +41,8 @@ Task<std::string> forged_arrivals(Fixture* f, std::string target = "/") {
 
 TEST(GatewayHeaderTrust, only_listed_headers_from_a_trusted_proxy_arrive) {
   const std::pair<const char*, const char*> cases[] = {
-      {"", "true-client-ip x-client-dn x_client_dn "},
-      {"trusted_proxies: [127.0.0.1]",
-       "x-forwarded-host x-forwarded-user forwarded true-client-ip x-client-dn x_client_dn "},
+      {"", "x-client-dn x_client_dn "},
+      {"trusted_proxies: [127.0.0.1]", "x-client-dn x_client_dn "},
       {"trusted_proxies: [127.0.0.1]\ntrusted_headers: [x-forwarded-for]", "x-client-dn x_client_dn "},
       {"trusted_proxies: [127.0.0.1]\ntrusted_headers: [X-Forwarded-User, x-original-url, x-client-dn]",
        "x-forwarded-user x-original-url x-client-dn "},
@@ -141,6 +140,7 @@ TEST(GatewayHeaderTrust, a_rule_can_set_the_script_name) {
 TEST(GatewayHeaderTrust, header_rules_have_the_last_word) {
   const char* yaml = R"(
 trusted_proxies: [127.0.0.1]
+trusted_headers: [x-forwarded-for, x-forwarded-user, forwarded]
 defaults: {service: app}
 routes:
 - {path: /named, request_headers: {remove: [x-forwarded-host, forwarded, via, traceparent]}}
@@ -148,7 +148,7 @@ routes:
 - {path: /broad, request_headers: {remove: [x-*]}}
 - {path: /set, request_headers: {set: {x-original-url: /mine}, add: {proxy-authorization: Basic abc, via: 1.1 edge}}})";
   with_reflection(yaml, [](Fixture* f) -> Task<> {
-    EXPECT_EQ(co_await forged_arrivals(f, "/named"), "x-forwarded-user true-client-ip x-client-dn x_client_dn ");
+    EXPECT_EQ(co_await forged_arrivals(f, "/named"), "x-forwarded-user x-client-dn x_client_dn ");
     Answer answer = co_await f->get("/named");
     for (const char* name : {"seen-x-forwarded-host", "seen-via"}) EXPECT_EQ(answer.header(name), "") << name;
     answer = co_await f->get("/all", {{"x-forwarded-for", "192.0.2.1"}});

@@ -3,7 +3,6 @@
 #include "platform/gateway/key_folder.h"
 #include "platform/gateway/testing/auth_fixture.h"
 #include "skerry/auth/internal/crypto.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/uri.h"
@@ -20,7 +19,7 @@ class GatewayLogin : public GatewayAuth {
  protected:
   static std::string settings(const std::string& more = "") {
     return R"(
-routes: [{path_prefix: /, service: app, auth: web}, {path: /public, service: app}]
+routes: [{path_prefix: /, service: app, auth: web}, {path: /public, service: app, auth: none}]
 auth:
   web:
     timeout: 100s
@@ -294,9 +293,8 @@ TEST_F(GatewaySession, a_browser_that_misses_its_refreshed_cookie_keeps_the_sess
   });
 }
 
-TEST_F(GatewaySession, in_the_edition_a_tab_whose_login_was_displaced_starts_again) {
+TEST_F(GatewaySession, a_tab_whose_login_was_displaced_starts_again) {
   run_with("", [this]() -> Task<> {
-    const edition::Scoped edition;
     Jar jar;
     const Answer first = co_await visit(&jar, "shop.example", "/first");
     jar.cookies.clear();
@@ -311,7 +309,7 @@ TEST_F(GatewaySession, in_the_edition_a_tab_whose_login_was_displaced_starts_aga
 
 TEST_F(GatewayLogin, leaves_its_paths_to_the_applications_of_other_hosts) {
   std::string yaml = settings();
-  yaml.insert(yaml.find("{path: /public"), "{hosts: [wiki.example], path_prefix: /, service: app}, ");
+  yaml.insert(yaml.find("{path: /public"), "{hosts: [wiki.example], path_prefix: /, service: app, auth: none}, ");
   run(yaml, [this]() -> Task<> {
     for (const char* path : {"/callback", "/oauth2/logout"})
       EXPECT_EQ((co_await f->get(path, {{"host", "wiki.example"}})).status, 200) << path;
@@ -351,15 +349,12 @@ TEST_F(GatewaySession, a_session_outlasts_an_outage_but_not_a_refusal_or_another
   });
 }
 
-TEST_F(GatewaySession, any_refusal_of_the_token_ends_a_session_and_the_edition_bounds_an_outage) {
+TEST_F(GatewaySession, any_refusal_of_the_token_ends_a_session_and_an_outage_does_after_an_hour) {
   run_with("refresh: true", [this]() -> Task<> {
-    using enum edition::Edition;
-    const std::tuple<const char*, int, edition::Edition, int> cases[] = {
-        {"invalid_request", 1, kNone, 401},         {"access_denied", 1, kNone, 401},
-        {"bad_refresh_token", 1, kNone, 401},       {"invalid_client", 7200, kNone, 200},
-        {"temporarily_unavailable", 1, k2027, 200}, {"server_error", 7200, k2027, 503}};
-    for (const auto& [error, overdue, chosen, status] : cases) {
-      const edition::Scoped scoped(chosen);
+    const std::tuple<const char*, int, int> cases[] = {
+        {"invalid_request", 1, 401}, {"access_denied", 1, 401},           {"bad_refresh_token", 1, 401},
+        {"invalid_client", 1, 200},  {"temporarily_unavailable", 1, 200}, {"server_error", 7200, 503}};
+    for (const auto& [error, overdue, status] : cases) {
       LoginSession session{
           .expires = login_time() + 3600, .refresh_token = error, .refresh_at = login_time() - overdue};
       session.claims["sub"].emplace_back("user-1");

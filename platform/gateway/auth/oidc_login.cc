@@ -6,7 +6,6 @@
 
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/text.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::platform::gateway {
@@ -39,7 +38,6 @@ std::string return_target(std::string_view target, std::size_t max_bytes) {
 std::int64_t end_of_grace(const LoginSession& session) {
   constexpr std::chrono::seconds kMaxRefreshDelay = std::chrono::hours(1);
   const std::int64_t end = session.access_expires.value_or(session.expires);
-  if (!edition::has("gateway.session_grace")) return end;
   return std::min(end, session.refresh_at.value_or(end) + kMaxRefreshDelay.count());
 }
 
@@ -119,12 +117,9 @@ void OidcLogin::report(std::vector<MechanismState>& states) const {
 
 Task<http::Response> OidcLogin::start(RequestContext* context) {
   const std::string_view target = context->client_target();
-  // On another host, the callback will not get this response's cookie. But the host may also be a proxy's name for the
-  // right one, so only the callback can tell, and it then needs the target. So does one whose cookie has expired, or
-  // has made room for those of other tabs.
-  std::string note;
-  if (own_callback(context->request) == nullptr || edition::has("gateway.restart_logins"))
-    note = '.' + cookies_.seal(kStateNoteName, return_target(target, kMaxStateTargetBytes));
+  // The callback needs the target to start again if it does not get this response's cookie: it may be on another host,
+  // and the cookie may have expired or made room for those of other tabs.
+  std::string note = '.' + cookies_.seal(kStateNoteName, return_target(target, kMaxStateTargetBytes));
   return redirect_to_provider(context, return_target(target, kMaxReturnTargetBytes), std::move(note));
 }
 

@@ -61,7 +61,7 @@ void JwtSettings::declare(Fields& fields) {
       "audience", "One of these must be in the token's `aud`. If unset, a token must have no audience.");
   if (audience.is_list()) {
     read_setting(audience, rules.other_audiences);
-  } else if (audience.is_set() || (audience.is_written() && fields.rules().needs_values)) {
+  } else if (audience.is_written()) {
     audience.read(rules.audience);
   }
   std::erase(rules.other_audiences, "");

@@ -63,8 +63,8 @@ class ReservedHeadersStage final : public Stage {
 
 Result<StagePtr> make_reserved_headers_stage(Setup& setup) {
   std::vector<ReservedName> names;
-  std::set<std::string> trailers;
-  if (const auto& trusted = setup.options().trusted_headers) trailers.insert(trusted->begin(), trusted->end());
+  const std::vector<std::string>& trusted = setup.options().trusted_headers;
+  std::set<std::string> trailers(trusted.begin(), trusted.end());
   for (const auto& [name, provider] : setup.settings<GatewayAuthKeys>().providers) {
     if (!provider.forward) continue;
     trailers.insert(provider.forward->request_headers.begin(), provider.forward->request_headers.end());

@@ -439,7 +439,9 @@ TEST(GatewayCache, recognises_headers_in_every_spelling) {
 }
 
 TEST(GatewayCache, separates_variants_and_forwarded_hosts) {
-  with_cache("trusted_proxies: [127.0.0.1]\n" + cached_route(), [](Origin* o) -> Task<> {
+  const std::string trust =
+      "trusted_proxies: [127.0.0.1]\ntrusted_headers: [x-forwarded-for, x-forwarded-host, forwarded]\n";
+  with_cache(trust + cached_route(), [](Origin* o) -> Task<> {
     o->respond(200, {{"cache-control", "max-age=600"}, {"vary", "Accept-Language"}});
     EXPECT_EQ(co_await o->get("/", {{"accept-language", "en"}}), "1 fwd=uri-miss; stored");
     EXPECT_EQ(co_await o->get("/", {{"accept-language", ""}}), "2 fwd=vary-miss; stored");

@@ -15,7 +15,7 @@ namespace skerry::platform::gateway {
 namespace {
 
 bool may_be_set_by_proxy(std::string_view name, const GatewayOptions& options) {
-  return options.trusted_headers ? std::ranges::count(*options.trusted_headers, name) > 0 : is_forwarding_header(name);
+  return std::ranges::count(options.trusted_headers, name) > 0;
 }
 
 /// Empty unless the request asks to switch its connection to another protocol (RFC 9110 section 7.8).
@@ -73,8 +73,7 @@ void adopt_forwarded_host(http::Request& request) {
 
 bool is_from_trusted_proxy(const http::Request& request, const GatewayOptions& options) {
   const TrustedProxies& proxies = options.trusted_proxies;
-  return options.trust_forwarded ||
-         (!proxies.empty() && request.connection && proxies.contains(request.connection->peer));
+  return !proxies.empty() && request.connection && proxies.contains(request.connection->peer);
 }
 
 }  // namespace
@@ -100,12 +99,8 @@ void note_arrival(RequestContext& context, const GatewayOptions& options) {
   const std::string_view peer = request.connection ? request.connection->peer : std::string_view();
   const TrustedProxies& proxies = options.trusted_proxies;
   context.from_trusted_proxy = is_from_trusted_proxy(request, options);
-  if (options.trusted_headers) {
-    remove_untrusted_headers(request.headers, context.from_trusted_proxy, *options.trusted_headers);
-    adopt_forwarded_host(request);
-  } else {
-    remove_untrusted_headers(request.headers, context.from_trusted_proxy);
-  }
+  remove_untrusted_headers(request.headers, context.from_trusted_proxy, options.trusted_headers);
+  adopt_forwarded_host(request);
   if (context.from_trusted_proxy) context.client_address = client_behind_proxy(request.headers, proxies);
   if (!context.client_address.empty()) return;
   context.client_address = peer.starts_with('[') ? peer.substr(1, peer.find(']') - 1) : peer.substr(0, peer.rfind(':'));

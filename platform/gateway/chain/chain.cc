@@ -13,7 +13,6 @@
 #include "platform/gateway/stage/features.h"
 #include "platform/gateway/tcp/tcp_routes.h"
 #include "platform/gateway/tls/tls_hosts.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/http/http_error.h"
 #include "skerry/telemetry/span.h"
 #include "skerry/telemetry/telemetry.h"
@@ -89,7 +88,7 @@ Result<> add_route_stages(Setup& setup, const Route& route, const StagePtr& open
   const std::span<const Feature> features = route.upstream().empty() ? request_features() : all_features();
   const auto answer = std::ranges::find(features, "answer", [](const Feature& one) { return one.label.name; });
   if (Result<> added = add_stages({features.begin(), answer}, setup, route, stages); !added) return added;
-  if (openapi && route.path_prefix == "/" && edition::has("gateway.openapi_first"))
+  if (openapi && route.path_prefix == "/")
     stages.push_back(observed(std::make_shared<OpenApiFirstStage>(openapi), setup.settings<Explaining>(), {"openapi"}));
   return add_stages({answer, features.end()}, setup, route, stages);
 }

@@ -12,7 +12,6 @@
 #include "platform/gateway/settings.h"
 #include "platform/gateway/testing/auth_fixture.h"
 #include "platform/settings/fields.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/config/yaml.h"
 #include "skerry/disk/temporary_directory.h"
 
@@ -164,7 +163,7 @@ Task<bool> try_pair(Fixture* f, std::string start, std::string kind, std::string
   // Turning a key off is never refused.
   if (key == "preserve_host" && kind != "service" && kind != "url") with[key] = "true";
   // There, it is on by default.
-  if (key == "admin_paths" && (kind == "url" || kind == "files")) with[key] = "false";
+  if (key == "admin_paths" && kind == "files") with[key] = "false";
   if (const Result<> loaded = load_route(f, start, with); !loaded) {
     EXPECT_TRUE(loaded.error().message().contains(key) || !load_route(f, start, without)) << loaded.error().message();
     co_return false;
@@ -183,7 +182,6 @@ Task<bool> try_pair(Fixture* f, std::string start, std::string kind, std::string
 }
 
 TEST(GatewayCombinations, every_key_changes_every_kind_of_route_or_is_refused) {
-  const edition::Scoped edition;
   const disk::TemporaryDirectory folder;
   for (const char* name : {"a", "b", "metrics"}) std::ofstream(folder.path(name)) << name;
   std::map<std::string, Sample> all = samples();
@@ -206,42 +204,22 @@ TEST(GatewayCombinations, every_key_changes_every_kind_of_route_or_is_refused) {
   }
 }
 
-/// A warning without an edition, and a refusal with it. An empty `problem` expects neither.
+/// Expects a refusal with this text, or without one a valid section.
 void expect_objection(const std::string& yaml, std::string_view problem) {
   SCOPED_TRACE(yaml);
-  const boost::json::value section = config::parse_yaml_as_strings(yaml).value();
-  const edition::Scoped released(edition::Edition::kNone);
   std::vector<std::string> warnings;
-  const Result<GatewayOptions> lenient = read_settings(section, {.warnings = &warnings});
-  ASSERT_TRUE(lenient) << lenient.error().message();
-  ASSERT_EQ(warnings.size(), problem.empty() ? 0U : 1U) << ::testing::PrintToString(warnings);
-  const edition::Scoped latest;
-  const Result<GatewayOptions> strict = read_settings(section, {});
-  ASSERT_EQ(strict.has_value(), problem.empty());
-  if (strict) return;
-  EXPECT_TRUE(warnings.front().contains(problem)) << warnings.front();
-  EXPECT_TRUE(strict.error().message().contains(problem)) << strict.error().message();
-}
-
-TEST(GatewayCombinations, sticky_needs_a_split_or_the_edition) {
-  for (const auto& [yaml, problem] :
-       {std::pair("routes: [{path: /, service: a, sticky: address}]", "without split"),
-        {"defaults: {sticky: address}\nroutes: [{path: /, service: a}]", "no route has a split"}}) {
-    for (const edition::Edition chosen : {edition::Edition::kNone, edition::kLatest}) {
-      const edition::Scoped scoped(chosen);
-      std::vector<std::string> warnings;
-      ASSERT_TRUE(read_settings(config::parse_yaml_as_strings(yaml).value(), {.warnings = &warnings}));
-      ASSERT_EQ(warnings.size(), chosen == edition::kLatest ? 0U : 1U);
-      for (const std::string& warning : warnings) EXPECT_TRUE(warning.contains(problem)) << warning;
-    }
-  }
+  const boost::json::value section = config::parse_yaml_as_strings(yaml).value();
+  const Result<GatewayOptions> read = read_settings(section, {.warnings = &warnings});
+  const std::string refusal = read ? "" : read.error().message();
+  EXPECT_TRUE(problem.empty() ? refusal.empty() : refusal.contains(problem)) << refusal;
+  if (read) EXPECT_EQ(warnings, std::vector<std::string>());
 }
 
 TEST(GatewayCombinations, a_key_needs_the_keys_that_give_it_an_effect) {
   expect_objection("routes: [{path: /, files: {root: a}, cache: true}]", "cache: this has no effect with files");
   expect_objection("defaults: {cache: true, retry: true}\nroutes: [{path: /, respond: true, retry: false}]", "");
   expect_objection("defaults: {rewrite: {path: /a}}\nroutes: [{path: /, files: {root: a}}]", "rewrite: false");
-  expect_objection("defaults: {split: {service: b}}\nroutes: [{path: /, service: a, sticky: address}]", "");
+  expect_objection("routes: [{path: /, service: a, sticky: address}]", "");
   expect_objection("routes: [{path: /, service: a, limit_headers: legacy}]", "without a limit");
   expect_objection("routes: [{path: /, service: a, replace_upstream_errors: true}]", "without error_pages");
   expect_objection("routes: [{path: /, publish: {topic: a, source: b}}]", "without type");

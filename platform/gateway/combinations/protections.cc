@@ -9,7 +9,6 @@
 #include "platform/gateway/listener_keys.h"
 #include "platform/gateway/protection/protection_settings.h"
 #include "platform/settings/objection.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
@@ -113,7 +112,7 @@ void record_demands(const SettingValue& written, const GatewayOptions& options, 
     }
     if (key == "allow_addresses" && demand.entries.contains("::/0")) demand.entries.clear();
   }
-  if (written.is_mapping() && edition::has("gateway.case_by_access")) demands.access = written_access(written);
+  if (written.is_mapping()) demands.access = written_access(written);
   route.demands = std::make_shared<const Demands>(std::move(demands));
 }
 

@@ -53,7 +53,8 @@ SampleRouter::SampleRouter(std::vector<const Route*> routes) : routes_(std::move
                         .match_headers = conditions_as_headers(*route),
                         .name = std::to_string(outlines.size()),
                         .admin_paths = route->admin_paths,
-                        .match_slash = route->match_slash});
+                        .match_slash = route->match_slash,
+                        .health_paths = route->health_paths});
     const auto& listeners = route->settings.get<RouteListenerKeys>();
     if (!listeners.names) continue;
     outlines.back().settings.set(listeners);

@@ -8,7 +8,6 @@
 
 #include "platform/gateway/combinations/protections.h"
 #include "platform/settings/objection.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::platform::gateway {
@@ -42,8 +41,6 @@ void check_route_keys(const SettingValue& section, const SettingValue& route) {
     // It would seem to keep each client to a part of the folder.
     if (*kind == "files" && has("rewrite") && !route["rewrite"].is_written())
       object_to(route["rewrite"], "the default has no effect with files; write `rewrite: false` here");
-  } else if (!has("split") && !edition::has("gateway.sticky_instances")) {
-    object_if_on(route, {"sticky"}, "without split; to keep callers on one instance, select edition 2027");
   }
   if (!has("rate_limit") && !has("quota") && !has("concurrency_limit"))
     object_if_on(route, {"limit_headers"}, "without a limit; add one, or remove this key");
@@ -61,11 +58,7 @@ void check_route_keys(const SettingValue& section, const SettingValue& route) {
     object_if_on(retry, {"statuses", "backoff"}, "with one attempt; raise attempts, or remove this key");
 }
 
-/// For the keys that only serve routes.
-void check_keys_for_routes(const SettingValue& section, std::span<const SettingValue> routes) {
-  const auto splits = [](const SettingValue& route) { return route_value(route, "split").is_set(); };
-  if (std::ranges::none_of(routes, splits) && !edition::has("gateway.sticky_instances"))
-    object_if_on(section["defaults"], {"sticky"}, "while no route has a split; remove it");
+void check_upstreams_are_used(const SettingValue& section, std::span<const SettingValue> routes) {
   const SettingValue upstreams = section["upstreams"];
   if (!upstreams.is_mapping()) return;
   std::set<std::string> used{"*"};
@@ -96,7 +89,7 @@ void object_to_unused_keys(const SettingValue& section, std::span<const SettingV
     if (route.is_mapping()) check_route_keys(section, route);
   }
   // Other routes may come from the registry.
-  if (!routes.empty() && !section["registry_config"].is_set()) check_keys_for_routes(section, routes);
+  if (!routes.empty() && !section["registry_config"].is_set()) check_upstreams_are_used(section, routes);
   require_beside(section["access_log"], {"max_size", "max_files"}, "path");
   require_beside(section["limit_store"], {"password", "ca", "timeout", "lease_time", "key_prefix"}, "redis");
   for (const SettingValue& listener : named_entries(section["listeners"]))

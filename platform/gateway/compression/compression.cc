@@ -7,7 +7,6 @@
 
 #include "platform/gateway/stage/feature.h"
 #include "platform/gateway/stage/run_middleware.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/http/compress.h"
 
 namespace skerry::platform::gateway {
@@ -61,7 +60,7 @@ class CompressionStage final : public Stage {
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     // gRPC and WebSocket compress their own messages.
     if (context->is_grpc || context->request.headers.contains("upgrade")) return next(context);
-    return marks_tags_ ? compress_and_mark(context, next) : run_middleware(&compress_, context, next.respond(context));
+    return compress_and_mark(context, next);
   }
 
  private:
@@ -83,7 +82,6 @@ class CompressionStage final : public Stage {
     co_return std::move(response);
   }
 
-  const bool marks_tags_ = edition::has("gateway.encoded_etags");
   const http::Middleware compress_;
 };
 
@@ -100,8 +98,7 @@ Result<StagePtr> make_unmarking_stage(Setup& setup) {
   const auto compresses = [](const Route& route) {
     return route.settings.get<CompressionKeys>().compression.has_value();
   };
-  if (!edition::has("gateway.encoded_etags") || std::ranges::none_of(setup.options().routes, compresses))
-    return nullptr;
+  if (std::ranges::none_of(setup.options().routes, compresses)) return nullptr;
   return std::make_shared<UnmarkingStage>();
 }
 

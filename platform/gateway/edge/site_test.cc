@@ -93,6 +93,7 @@ TEST(GatewaySite, the_body_limit_of_a_route_applies_to_each_grpc_message) {
 TEST(GatewaySite, browsers_get_error_pages_and_programs_keep_json) {
   const char* yaml = R"(
 error_pages: {404: "lost {{status}} {{request_id}}", 5xx: down}
+defaults: {preserve_host: false}
 routes:
 - {path: /app, service: app}
 - {path: /down, service: app, fault: {status: 503}}
@@ -179,7 +180,7 @@ routes:
 
 TEST(GatewaySite, only_a_route_that_says_so_serves_admin_paths) {
   const char* yaml = R"(
-defaults: {service: app}
+defaults: {service: app, preserve_host: false}
 routes:
 - {path_prefix: /}
 - {path: /health, methods: [GET], admin_paths: true}

@@ -11,7 +11,6 @@
 #include "platform/gateway/settings.h"
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/async/sleep.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/config/yaml.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/conditional.h"
@@ -21,7 +20,6 @@ namespace skerry::platform::gateway {
 namespace web_server_test {
 
 namespace fs = std::filesystem;
-using edition::Edition;
 
 /// Responds with its name and the target. Headers come back as saw-NAME, and reply-NAME as NAME.
 Task<http::Response> describe(std::string name, http::Request request) {
@@ -41,8 +39,7 @@ http::Handler application(std::string name) {
 class GatewayWeb : public ::testing::Test {
  protected:
   /// The services a and b are running. @A@ stands for the URL of a.
-  void run(Edition chosen, std::string yaml, const std::function<Task<>()>& body) {
-    const edition::Scoped scoped(chosen);
+  void run(std::string yaml, const std::function<Task<>()>& body) {
     with_gateway([&](Fixture* fixture) -> Task<> {
       f = fixture;
       f->folder = folder.path();
@@ -94,13 +91,11 @@ Result<GatewayOptions> read(std::string_view yaml) {
 TEST_F(GatewayWeb, each_listener_has_its_own_route_for_a_path) {
   for (const char* routes : {"[{service: a, listeners: [main]}, {service: b, listeners: [office]}]",
                              "[{service: a}, {service: b, listeners: [office]}]"}) {
-    for (const Edition chosen : {Edition::kNone, Edition::k2027}) {
-      run(chosen, fmt::format("{}defaults: {{path_prefix: /}}\nroutes: {}", kOffice, routes), [this]() -> Task<> {
-        co_await expect("/x", "a /x");
-        co_await expect_on_office("/x", "b /x");
-        EXPECT_NE(f->gateway->route_summaries().at(0).id, f->gateway->route_summaries().at(1).id);
-      });
-    }
+    run(fmt::format("{}defaults: {{path_prefix: /}}\nroutes: {}", kOffice, routes), [this]() -> Task<> {
+      co_await expect("/x", "a /x");
+      co_await expect_on_office("/x", "b /x");
+      EXPECT_NE(f->gateway->route_summaries().at(0).id, f->gateway->route_summaries().at(1).id);
+    });
   }
   EXPECT_TRUE(is_refused(std::string(kOffice) + R"(
 defaults: {path_prefix: /, service: a}
@@ -116,10 +111,10 @@ TEST_F(GatewayWeb, ipv4_and_ipv6_listeners_may_have_the_same_port) {
 listeners: {{all: {{address: '[::]:{0}'}}, office: {{address: '127.0.0.1:{0}'}}}}
 routes: [{{path: /, service: b, listeners: [office]}}])",
                                        unused->address.port());
-  run(Edition::kNone, yaml, [this]() -> Task<> { co_await expect_on_office("/", "b /"); });
+  run(yaml, [this]() -> Task<> { co_await expect_on_office("/", "b /"); });
 }
 
-TEST_F(GatewayWeb, in_the_edition_other_listeners_go_on_to_a_route_that_cannot_have_the_same_content) {
+TEST_F(GatewayWeb, other_listeners_go_on_to_a_route_that_cannot_have_the_same_content) {
   write({"site/private/x"});
   const std::string yaml = std::string(kOffice) + R"(
 routes:
@@ -128,8 +123,7 @@ routes:
 - {path_prefix: /admin, service: a, listeners: [office]}
 - {path_prefix: /site, files: {root: site}}
 - {path_prefix: /site/private, files: {root: site/private}, listeners: [office]})";
-  run(Edition::kNone, yaml, [this]() -> Task<> { co_await expect("/reports", "404"); });
-  run(Edition::k2027, yaml, [this]() -> Task<> {
+  run(yaml, [this]() -> Task<> {
     co_await expect("/reports", "a /reports");
     EXPECT_EQ((co_await f->ask("POST", "/reports")).body, "a /reports");
     co_await expect_on_office("/reports", "b /reports");
@@ -156,19 +150,15 @@ routes:
 - {path_prefix: /split/admin, service: a, listeners: [office]}
 - {path_prefix: /alias, url: 'http://127.0.0.1:9', listeners: [main]}
 - {path_prefix: /alias/admin, url: 'http://one', listeners: [office]})";
-  for (const Edition chosen : {Edition::kNone, Edition::k2027}) {
-    run(chosen, yaml, [this]() -> Task<> {
-      co_await expect("/x", "a /x");
-      for (const char* path : {"/admin/metrics", "/forms", "/split/admin", "/alias/admin"})
-        co_await expect(path, "404");
-      co_await expect("/ADMIN/x", edition::current() == Edition::kNone ? "400" : "404");
-      co_await expect("/admin/x", "404", {{"host", "h.test"}});
-    });
-  }
+  run(yaml, [this]() -> Task<> {
+    co_await expect("/x", "a /x");
+    for (const char* path : {"/admin/metrics", "/forms", "/split/admin", "/alias/admin"}) co_await expect(path, "404");
+    co_await expect("/ADMIN/x", "404");
+    co_await expect("/admin/x", "404", {{"host", "h.test"}});
+  });
 }
 
 TEST_F(GatewayWeb, a_protected_path_must_not_be_open_under_another_name) {
-  const edition::Scoped scoped;
   const auto beside = [](std::string_view open, std::string_view closed) {
     return fmt::format("routes: [{{path_prefix: /, {}}}, {{path: /a, allow_addresses: [10.0.0.1], {}}}]", open, closed);
   };
@@ -179,7 +169,6 @@ TEST_F(GatewayWeb, a_protected_path_must_not_be_open_under_another_name) {
 }
 
 TEST_F(GatewayWeb, a_reload_cannot_drop_the_protection_of_one_of_two_routes_for_a_path) {
-  const edition::Scoped scoped;
   const auto with = [](std::string_view office) {
     return read(fmt::format("{}defaults: {{path_prefix: /}}\nroutes: [{{service: a}}, {}]", kOffice, office)).value();
   };
@@ -189,29 +178,37 @@ TEST_F(GatewayWeb, a_reload_cannot_drop_the_protection_of_one_of_two_routes_for_
   EXPECT_EQ(lost_protections(before, with("")).size(), 0U);
 }
 
-TEST_F(GatewayWeb, in_the_edition_urls_and_files_have_every_path_unless_a_service_could_get_it) {
-  write({"site/health/index.html"});
+TEST_F(GatewayWeb, files_have_every_path_and_a_url_its_health_checks_but_not_its_metrics) {
+  write({"site/metrics/index.html"});
   const char* yaml = R"(
 routes:
 - {hosts: [url.test], path_prefix: /, url: @A@}
 - {hosts: [files.test], path_prefix: /, files: {root: site}}
 - {hosts: [closed.test], path_prefix: /, url: @A@, admin_paths: false}
+- {hosts: [open.test], path_prefix: /, url: @A@, admin_paths: true}
+- {hosts: [both.test], path_prefix: /, url: @A@, files: {root: site}}
+- {hosts: [url.test], path_prefix: /moved, url: @A@, rewrite: {prefix: /}}
 - {hosts: [split.test], path_prefix: /, url: @A@, split: {service: b, percent: 100}}
 - {hosts: [service.test], path_prefix: /, service: a})";
-  for (const Edition chosen : {Edition::kNone, Edition::k2027}) {
-    const bool is_new = chosen == Edition::k2027;
-    run(chosen, yaml, [&]() -> Task<> {
-      co_await expect("/metrics/cpu", is_new ? "a /metrics/cpu" : "404", {{"host", "url.test"}});
-      co_await expect("/health/", is_new ? "site/health/index.html" : "404", {{"host", "files.test"}});
-      for (const char* host : {"closed.test", "split.test", "service.test"})
-        co_await expect("/metrics", "404", {{"host", host}});
-      EXPECT_EQ(f->gateway->route_summaries().front().deadline_ms, is_new ? 60'000 : 15'000);
-      EXPECT_EQ(f->gateway->route_summaries().back().deadline_ms, 15'000);
-    });
-  }
+  run(yaml, [&]() -> Task<> {
+    for (const char* host : {"url.test", "both.test"}) {
+      for (const std::string path : {"/health", "/ready/db"}) co_await expect(path, "a " + path, {{"host", host}});
+      for (const char* path : {"/metrics/cpu", "/debug/pprof", "/DEBUG;x"})
+        co_await expect(path, "404", {{"host", host}});
+    }
+    co_await expect("/moved/health", "a /health", {{"host", "url.test"}});
+    co_await expect("/moved/debug", "404", {{"host", "url.test"}});
+    co_await expect("/debug/pprof", "a /debug/pprof", {{"host", "open.test"}});
+    co_await expect("/metrics/", "site/metrics/index.html", {{"host", "files.test"}});
+    for (const char* host : {"closed.test", "split.test", "service.test"}) {
+      for (const char* path : {"/health", "/metrics"}) co_await expect(path, "404", {{"host", host}});
+    }
+    EXPECT_EQ(f->gateway->route_summaries().front().deadline_ms, 60'000);
+    EXPECT_EQ(f->gateway->route_summaries().back().deadline_ms, 15'000);
+  });
 }
 
-TEST_F(GatewayWeb, in_the_edition_case_is_ambiguous_only_where_access_differs) {
+TEST_F(GatewayWeb, case_is_ambiguous_only_where_access_differs) {
   const char* yaml = R"(
 defaults: {service: a, deny_addresses: [192.0.2.1]}
 routes:
@@ -220,8 +217,7 @@ routes:
 - {path_prefix: /staff, allow_addresses: [10.0.0.0/8]}
 - {path_prefix: /slow, rate_limit: {requests: 1}}
 - {path_prefix: /gone, service: null, respond: {status: 403}})";
-  run(Edition::kNone, yaml, [this]() -> Task<> { co_await expect("/img/A.JPG", "400"); });
-  run(Edition::k2027, yaml, [this]() -> Task<> {
+  run(yaml, [this]() -> Task<> {
     co_await expect("/img/A.JPG", "a /img/A.JPG");
     for (const char* path : {"/STAFF", "/Slow", "/GONE"}) co_await expect(path, "400");
   });
@@ -234,13 +230,12 @@ routes:
 - {path_prefix: /spaces, service: a}
 - {path: '/users/{id}', service: a}
 - {path: '/users/{id}/', match_slash: true, service: b})";
-  run(Edition::k2027, yaml, [this]() -> Task<> {
+  run(yaml, [this]() -> Task<> {
     co_await expect("/spaces", "302");
     co_await expect("/spaces/", "a /spaces/");
     co_await expect("/users/7", "a /users/7");
     co_await expect("/users/7/", "b /users/7/");
   });
-  const edition::Scoped scoped;
   EXPECT_TRUE(is_refused("routes: [{path: /spaces, redirect: /spaces/}]", "takes this route again"));
   EXPECT_TRUE(is_refused("routes: [{path_prefix: /a, match_slash: true, service: a}]", "requires a path"));
 }
@@ -252,17 +247,14 @@ routes:
 - {path_prefix: /api, rewrite: {prefix: /}}
 - {path_prefix: /own, rewrite: {prefix: /, map_location: false}}
 - {path_prefix: /v, rewrite: {prefix: /v/2}})";
-  for (const Edition chosen : {Edition::kNone, Edition::k2027}) {
-    run(chosen, yaml, [&]() -> Task<> {
-      const std::array<const char*, 3> cases[] = {
-          {"/api", "/api/7", chosen == Edition::kNone ? "/api/api/7" : "/api/7"},
-          {"/api", "/apis", "/api/apis"},
-          {"/own", "/dashboard", "/dashboard"},
-          {"/v", "/v/2/x", "/v/x"}};
-      for (const auto& [path, sent, expected] : cases)
-        EXPECT_EQ((co_await f->get(path, {{"reply-location", sent}})).header("location"), expected);
-    });
-  }
+  run(yaml, [&]() -> Task<> {
+    const std::array<const char*, 3> cases[] = {{"/api", "/api/7", "/api/7"},
+                                                {"/api", "/apis", "/api/apis"},
+                                                {"/own", "/dashboard", "/dashboard"},
+                                                {"/v", "/v/2/x", "/v/x"}};
+    for (const auto& [path, sent, expected] : cases)
+      EXPECT_EQ((co_await f->get(path, {{"reply-location", sent}})).header("location"), expected);
+  });
 }
 
 TEST_F(GatewayWeb, a_rule_sets_the_headers_that_applications_expect_from_nginx) {
@@ -274,7 +266,7 @@ routes:
   request_headers:
     set: {X-Real-IP: '{client_address}', x-forwarded-user: '{subject}',
           x-forwarded-port: '443', x-forwarded-proto: https})";
-  run(Edition::kNone, yaml, [this]() -> Task<> {
+  run(yaml, [this]() -> Task<> {
     const Answer answer = co_await f->get("/", {{"x-forwarded-for", "192.0.2.7"}, {"x-forwarded-user", "forged"}});
     EXPECT_EQ(answer.headers.get_all("saw-x-real-ip"), std::vector<std::string_view>{"192.0.2.7"});
     EXPECT_EQ(answer.headers.get_all("saw-x-forwarded-proto"), std::vector<std::string_view>{"https"});
@@ -291,7 +283,7 @@ TEST_F(GatewayWeb, a_file_answers_if_there_is_one_and_else_the_upstream) {
 routes:
 - {path_prefix: /, service: a, files: {root: public, extensions: [html], cache_control: max-age=60}}
 - {path_prefix: /linked, service: a, rewrite: {prefix: /}, files: {root: public, follow_links: true}})";
-  run(Edition::k2027, yaml, [this]() -> Task<> {
+  run(yaml, [this]() -> Task<> {
     co_await expect("/app.js?v=1", "public/app.js");
     co_await expect("/about", "public/about.html");
     co_await expect("/about/team", "public/about/team.html");
@@ -315,8 +307,7 @@ TEST_F(GatewayWeb, precompressed_copies_are_served_unless_they_are_stale_or_alon
   fs::last_write_time(folder.path() / "old.js.gz",
                       fs::last_write_time(folder.path() / "old.js") - std::chrono::hours(1));
   const char* yaml = "routes: [{path_prefix: /, compression: {min_size: 99}, files: {root: ., fallback: index.html}}]";
-  run(Edition::kNone, yaml, [this]() -> Task<> { co_await expect("/a.js", "a.js", {{"accept-encoding", "gzip"}}); });
-  run(Edition::k2027, yaml, [this]() -> Task<> {
+  run(yaml, [this]() -> Task<> {
     const Answer small = co_await f->get("/a.js", {{"accept-encoding", "gzip, br"}});
     EXPECT_EQ(fmt::format("{} {} {} {}", small.body, small.header("content-encoding"), small.header("content-type"),
                           small.header("vary")),
@@ -363,23 +354,21 @@ routes:
 - {path: /fits, service: wsgi, request_buffer: 12}
 - {path: /overflows, service: wsgi, request_buffer: 5}
 - {path: /url, url: @A@})";
-  for (const Edition chosen : {Edition::kNone, Edition::k2027}) {
-    run(chosen, yaml, [&]() -> Task<> {
-      co_await f->serve("wsgi", length_and_body);
-      const auto post = [this](std::string target) {
-        http::Request request = f->request("POST", std::move(target));
-        request.body = http::Body(std::make_unique<SlowBody>());
-        return Fixture::ask(&f->client, std::move(request));
-      };
-      EXPECT_EQ((co_await post("/fits")).body, "12 abcdabcdabcd");
-      EXPECT_EQ((co_await post("/overflows")).body, "chunked abcdabcdabcd");
-      EXPECT_EQ((co_await post("/url")).header("saw-content-length"), chosen == Edition::kNone ? "" : "12");
-    });
-  }
+  run(yaml, [&]() -> Task<> {
+    co_await f->serve("wsgi", length_and_body);
+    const auto post = [this](std::string target) {
+      http::Request request = f->request("POST", std::move(target));
+      request.body = http::Body(std::make_unique<SlowBody>());
+      return Fixture::ask(&f->client, std::move(request));
+    };
+    EXPECT_EQ((co_await post("/fits")).body, "12 abcdabcdabcd");
+    EXPECT_EQ((co_await post("/overflows")).body, "chunked abcdabcdabcd");
+    EXPECT_EQ((co_await post("/url")).header("saw-content-length"), "12");
+  });
 }
 
 TEST_F(GatewayWeb, a_user_stays_where_the_application_has_set_the_sticky_cookie) {
-  run(Edition::k2027, "routes: [{path_prefix: /, service: app, sticky: 'cookie:session'}]", [this]() -> Task<> {
+  run("routes: [{path_prefix: /, service: app, sticky: 'cookie:session'}]", [this]() -> Task<> {
     for (const char* name : {"one", "two"}) co_await f->serve("app", application(name));
     std::set<std::string> homes;
     for (int user = 0; user < 40; ++user) {
@@ -396,7 +385,7 @@ TEST_F(GatewayWeb, a_user_stays_where_the_application_has_set_the_sticky_cookie)
 }
 
 TEST_F(GatewayWeb, a_renewed_session_keeps_its_instance_and_is_copied_into_no_other_cookie) {
-  run(Edition::k2027, "routes: [{path_prefix: /, service: app, sticky: 'cookie:session'}]", [this]() -> Task<> {
+  run("routes: [{path_prefix: /, service: app, sticky: 'cookie:session'}]", [this]() -> Task<> {
     for (const char* name : {"one", "two"}) co_await f->serve("app", application(name));
     for (int user = 0; user < 40; ++user) {
       const std::string secret = fmt::format("secret{}", user);
@@ -415,9 +404,9 @@ TEST_F(GatewayWeb, an_upstream_may_listen_on_a_socket) {
   const std::string socket = "unix:" + (folder.path() / "app.sock").string();
   const std::string yaml = fmt::format(R"(
 upstreams: {{'http://pool': {{addresses: ['{0}']}}}}
-routes: [{{path_prefix: /, url: '{0}'}}, {{path_prefix: /pool, url: 'http://pool'}}])",
+routes: [{{path_prefix: /, url: '{0}', preserve_host: false}}, {{path_prefix: /pool, url: 'http://pool'}}])",
                                        socket);
-  run(Edition::kNone, yaml, [&]() -> Task<> {
+  run(yaml, [&]() -> Task<> {
     http::Server server(application("socket"));
     (void)co_await server.listen(net::Address::from_path(socket.substr(net::kUnixPrefix.size())).value());
     const Answer answer = co_await f->get("/x", {{"reply-location", "http://localhost/next"}});
@@ -435,10 +424,10 @@ routes: [{{path_prefix: /, url: '{0}'}}, {{path_prefix: /pool, url: 'http://pool
   }
 }
 
-TEST_F(GatewayWeb, in_the_edition_a_caller_stays_on_one_instance_until_that_is_gone) {
+TEST_F(GatewayWeb, a_caller_stays_on_one_instance_until_that_is_gone) {
   const char* yaml =
       "routes: [{path: /, service: c, sticky: 'header:user'}, {path: /new, service: c, sticky: 'cookie:s'}]";
-  run(Edition::k2027, yaml, [this]() -> Task<> {
+  run(yaml, [this]() -> Task<> {
     std::vector<http::Server*> servers;
     for (const char* name : {"0", "1", "2"}) servers.push_back(co_await f->serve("c", application(name)));
     std::map<std::string, std::string> homes;
@@ -467,7 +456,7 @@ routes:
   service: a
   rewrite: {prefix: /q}
   cache: {default_ttl: 1h, ignore_cookies: ['_ga*', consent], ignore_query: ['utm_*', gclid]})";
-  run(Edition::kNone, yaml, [this]() -> Task<> {
+  run(yaml, [this]() -> Task<> {
     const auto status = [](const Answer& answer) { return answer.header("cache-status"); };
     const Answer first = co_await f->get("/p?utm%5Fsource=x&id=1&gclid=2", {{"cookie", "_ga_1=a; consent=y"}});
     EXPECT_EQ(first.body, "a /q?id=1");
@@ -490,31 +479,27 @@ Task<http::Response> versioned_document(http::Request request) {
   co_return std::move(response);
 }
 
-TEST_F(GatewayWeb, in_the_edition_the_tag_of_a_compressed_response_works_in_conditions) {
-  for (const Edition chosen : {Edition::kNone, Edition::k2027}) {
-    run(chosen, "routes: [{path: /, service: dav, compression: true}, {path: /write, service: dav}]", [&]() -> Task<> {
-      co_await f->serve("dav", versioned_document);
-      const std::string tag = (co_await f->get("/", {{"accept-encoding", "gzip"}})).header("etag");
-      EXPECT_EQ(tag, chosen == Edition::kNone ? "W/\"v1\"" : "\"v1~sk-gzip\"");
-      for (const char* path : {"/", "/write"})
-        EXPECT_EQ((co_await f->get(path, {{"if-match", tag}})).status, chosen == Edition::kNone ? 412 : 200);
-      co_await expect("/", "412", {{"if-match", "\"v0~sk-gzip\""}});
-      const Answer same = co_await f->get("/", {{"accept-encoding", "gzip"}, {"if-none-match", tag}});
-      EXPECT_EQ(same.status, 304);
-      EXPECT_EQ(same.header("etag"), chosen == Edition::kNone ? "\"v1\"" : tag);
-      EXPECT_EQ((co_await f->get("/")).header("etag"), "\"v1\"");
-    });
-  }
+TEST_F(GatewayWeb, the_tag_of_a_compressed_response_works_in_conditions) {
+  run("routes: [{path: /, service: dav, compression: true}, {path: /write, service: dav}]", [&]() -> Task<> {
+    co_await f->serve("dav", versioned_document);
+    const std::string tag = (co_await f->get("/", {{"accept-encoding", "gzip"}})).header("etag");
+    EXPECT_EQ(tag, "\"v1~sk-gzip\"");
+    for (const char* path : {"/", "/write"}) EXPECT_EQ((co_await f->get(path, {{"if-match", tag}})).status, 200);
+    co_await expect("/", "412", {{"if-match", "\"v0~sk-gzip\""}});
+    const Answer same = co_await f->get("/", {{"accept-encoding", "gzip"}, {"if-none-match", tag}});
+    EXPECT_EQ(same.status, 304);
+    EXPECT_EQ(same.header("etag"), tag);
+    EXPECT_EQ((co_await f->get("/")).header("etag"), "\"v1\"");
+  });
 }
 
-TEST_F(GatewayWeb, in_the_edition_a_route_for_every_path_does_not_hide_the_api_document) {
+TEST_F(GatewayWeb, a_route_for_every_path_does_not_hide_the_api_document) {
   const char* yaml = R"(
 openapi: true
 routes:
 - {path_prefix: /, respond: {body: page}}
 - {hosts: [closed.test], path_prefix: /, respond: {body: page}, allow_addresses: [10.0.0.0/8]})";
-  run(Edition::kNone, yaml, [this]() -> Task<> { co_await expect("/openapi.json", "page"); });
-  run(Edition::k2027, yaml, [this]() -> Task<> {
+  run(yaml, [this]() -> Task<> {
     EXPECT_TRUE((co_await f->get("/openapi.json")).body.contains("\"openapi\""));
     co_await expect("/openapi.json", "403", {{"host", "closed.test"}});
     co_await expect("/other.json", "page");
@@ -522,7 +507,6 @@ routes:
 }
 
 TEST_F(GatewayWeb, denying_all_of_ipv6_says_that_it_includes_ipv4) {
-  const edition::Scoped scoped;
   EXPECT_TRUE(is_refused("routes: [{path: /, service: a, deny_addresses: ['::/0']}]", "includes IPv4"));
   EXPECT_EQ(refusal_of("routes: [{path: /, service: a, deny_addresses: ['::/0', 0.0.0.0/0]}]"), "");
 }

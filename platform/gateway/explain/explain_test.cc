@@ -98,6 +98,7 @@ TEST(GatewayExplain, goes_on_after_missing_credentials_and_hides_secrets) {
     const std::string yaml =
         "auth: {keys: {jwt: {issuer: 'http://issuer', audience: shop}}}"
         R"(
+default_access: allow
 routes:
   - {path: /, service: app, auth: keys, request_headers: {set: {x-upstream-token: s3cret}}}
   - {path: /office, service: app, allow_addresses: [10.0.0.0/8]}

@@ -24,7 +24,8 @@ std::string path_mismatch(const Route& route, std::string_view path) {
   Route probe{.path_prefix = route.path_prefix,
               .path = route.path,
               .admin_paths = route.admin_paths,
-              .match_slash = route.match_slash};
+              .match_slash = route.match_slash,
+              .health_paths = route.health_paths};
   const bool has_prefix = probe_matches(probe, "GET", path, {});
   probe.path_regex = route.path_regex;
   if (has_prefix) return probe_matches(probe, "GET", path, {}) ? "" : "the path does not match path_regex";

@@ -12,7 +12,6 @@
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/stage/explaining.h"
 #include "platform/gateway/stage/feature.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/throttle.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/limit.h"
@@ -147,18 +146,16 @@ class PreviewStage final : public Stage {
 
 Result<StagePtr> make_forward_stage(Setup& setup, const Route& route) {
   const GatewayOptions& options = setup.options();
-  ForwardingPlan plan{.route = &route,
-                      .protection = &route.settings.get<ProtectionKeys>(),
-                      .limits = options.limits,
-                      .rules = {.request_id = {},
-                                .trust_forwarded = options.trust_forwarded,
-                                .trusted_proxies = options.trusted_proxies.empty() ? nullptr : &options.trusted_proxies,
-                                .is_filtered = options.trusted_headers.has_value()},
-                      .max_message_bytes = max_body_bytes_of(route, options),
-                      .upstream = Upstream::of(setup, route),
-                      .measured = {route.upstream(), route.name}};
+  ForwardingPlan plan{
+      .route = &route,
+      .protection = &route.settings.get<ProtectionKeys>(),
+      .limits = options.limits,
+      .rules = {.request_id = {},
+                .trusted_proxies = options.trusted_proxies.empty() ? nullptr : &options.trusted_proxies},
+      .max_message_bytes = max_body_bytes_of(route, options),
+      .upstream = Upstream::of(setup, route),
+      .measured = {route.upstream(), route.name}};
   plan.limits.deadline = route.usual_deadline(plan.limits.deadline);
-  plan.is_sticky = edition::has("gateway.sticky_instances");
   if (const auto& trail = setup.settings<Explaining>().trail)
     return std::make_shared<PreviewStage>(std::move(plan), trail);
   if (const std::optional<BreakerSettings>& breaker = plan.protection->circuit_breaker) {

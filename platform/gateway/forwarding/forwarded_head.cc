@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "platform/gateway/headers/forwarding_headers.h"
 #include "platform/gateway/stage/sockets.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/url_parts.h"
@@ -106,17 +105,13 @@ http::RequestHead forwarded_request(const http::Request& request, const Route& r
     head.scheme = url->scheme;
     head.authority = url->authority;
   }
-  if (route.preserve_host && !request.authority.empty()) head.authority = request.authority;
+  if (route.sends_clients_host() && !request.authority.empty()) head.authority = request.authority;
   http::Headers& headers = head.headers;
   http::remove_hop_by_hop(headers);
   if (route.protocol == http::Protocol::kHttp1) headers.remove("te");
   // These headers address the gateway, which reads the body and is the proxy.
   for (const std::string_view name : {"expect", "proxy-authorization", "http2-settings"}) headers.remove(name);
   const TrustedProxies* proxies = request.connection ? rules.trusted_proxies : nullptr;
-  if (!rules.is_filtered) {
-    remove_untrusted_headers(
-        headers, rules.trust_forwarded || (proxies != nullptr && proxies->contains(request.connection->peer)));
-  }
   join_cookies(headers);
   // Some proxies name the client in X-Real-IP only.
   const bool has_client = headers.contains("x-real-ip") && !headers.contains("x-forwarded-for");

@@ -2,7 +2,7 @@
 //
 // Rewrites the headers of forwarded messages (RFC 9110 section 7.6): removes hop-by-hop headers, adds Via, and reports
 // the client's address, scheme and host in X-Forwarded-For, -Proto and -Host. Incoming values of these headers are
-// trusted only behind a trusted proxy. Pure functions.
+// kept, because note_arrival() has removed the untrusted ones. Pure functions.
 //
 //   http::RequestHead head = forwarded_request(request, *route, {.request_id = id});
 //   http::ResponseHead head = returned_response(std::move(received), id);
@@ -32,12 +32,8 @@ std::string request_id(const http::Headers& headers);
 
 struct ForwardedRules {
   std::string_view request_id;
-  /// Keep and extend the request's X-Forwarded-* and Forwarded headers.
-  bool trust_forwarded = false;
-  /// Keeps these headers only for peers in the list, and names the client in X-Real-IP. May be null.
+  /// If not null, the client behind these proxies is named in X-Real-IP.
   const TrustedProxies* trusted_proxies = nullptr;
-  /// The untrusted headers were removed on arrival, by `trusted_headers`.
-  bool is_filtered = false;
 };
 
 /// The head that the service is sent. Its authority is the service's name, the URL's, or with `preserve_host` the

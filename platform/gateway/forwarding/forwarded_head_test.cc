@@ -17,9 +17,8 @@ http::Request received(const std::vector<http::Headers::Field>& fields) {
   return request;
 }
 
-http::Headers forwarded(const std::vector<http::Headers::Field>& fields, const Route& route = kHttp2Route,
-                        bool trust = false) {
-  return forwarded_request(received(fields), route, {.request_id = "id-1", .trust_forwarded = trust}).headers;
+http::Headers forwarded(const std::vector<http::Headers::Field>& fields, const Route& route = kHttp2Route) {
+  return forwarded_request(received(fields), route, {.request_id = "id-1"}).headers;
 }
 
 std::string all(const http::Headers& headers, std::string_view name) {
@@ -28,11 +27,13 @@ std::string all(const http::Headers& headers, std::string_view name) {
   return text;
 }
 
-TEST(ForwardedHead, keeps_method_and_target_and_addresses_the_service) {
+TEST(ForwardedHead, keeps_method_and_target_and_host) {
   const http::RequestHead head = forwarded_request(received({}), kHttp2Route, {.request_id = "id-1"});
   EXPECT_EQ(head.method, "GET");
   EXPECT_EQ(head.target, "/a?b");
-  EXPECT_EQ(head.authority, "order");
+  EXPECT_EQ(head.authority, "shop.example:8080");
+  const Route by_name{.path_prefix = "/", .service = "order", .preserve_host = false};
+  EXPECT_EQ(forwarded_request(received({}), by_name, {.request_id = "id-1"}).authority, "order");
 }
 
 TEST(ForwardedHead, strips_hop_by_hop_headers) {
@@ -59,13 +60,8 @@ TEST(ForwardedHead, keeps_te_trailers_only_over_http2) {
   EXPECT_EQ(all(forwarded({{"te", "trailers"}}, kHttp1Route), "te"), "");
 }
 
-TEST(ForwardedHead, replaces_untrusted_forwarding_headers) {
-  const http::Headers headers = forwarded({{"x-forwarded-for", "10.0.0.1"},
-                                           {"x-forwarded-proto", "https"},
-                                           {"x-forwarded-host", "bank.example"},
-                                           {"x-forwarded-port", "1"},
-                                           {"forwarded", "for=10.0.0.1"},
-                                           {"x-real-ip", "10.0.0.1"}});
+TEST(ForwardedHead, adds_forwarding_headers) {
+  const http::Headers headers = forwarded({});
   EXPECT_EQ(all(headers, "x-forwarded-for"), "[192.0.2.7]");
   EXPECT_EQ(all(headers, "x-forwarded-proto"), "[http]");
   EXPECT_EQ(all(headers, "x-forwarded-host"), "[shop.example:8080]");
@@ -77,8 +73,7 @@ TEST(ForwardedHead, extends_forwarding_headers_from_trusted_proxy) {
                                            {"x-forwarded-for", "10.0.0.2"},
                                            {"x-forwarded-proto", "https"},
                                            {"x-forwarded-host", "shop.example"},
-                                           {"forwarded", "for=10.0.0.1"}},
-                                          kHttp2Route, true);
+                                           {"forwarded", "for=10.0.0.1"}});
   EXPECT_EQ(all(headers, "x-forwarded-for"), "[10.0.0.1, 10.0.0.2, 192.0.2.7]");
   EXPECT_EQ(all(headers, "x-forwarded-proto"), "[https]");
   EXPECT_EQ(all(headers, "x-forwarded-host"), "[shop.example]");

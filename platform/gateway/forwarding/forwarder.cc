@@ -66,7 +66,7 @@ Forwarder::Forwarder(const ForwardingPlan& plan, RequestContext& context)
       may_stream_(context.is_grpc && upstream_.options().protocol == http::Protocol::kHttp2 &&
                   names_service_and_method(context.request.path())) {
   history_.client = client_key_of(context.client_address);
-  if (plan.is_sticky) history_.sticky_key = context.sticky_key;
+  history_.sticky_key = context.sticky_key;
   set_timeouts();
 }
 

@@ -33,12 +33,10 @@ struct ForwardingPlan {
   MeasuredRoute measured;
   /// Null if the route has none.
   std::shared_ptr<RouteBreakers> breakers = nullptr;
-  /// Whether RequestContext::sticky_key chooses the instance.
-  bool is_sticky = false;
 
   bool preserves_host() const {
     const UpstreamSettings& settings = upstream->options().settings;
-    return settings.host.empty() && settings.preserve_host.value_or(route->preserve_host);
+    return settings.host.empty() && settings.preserve_host.value_or(route->sends_clients_host());
   }
 };
 

@@ -4,7 +4,6 @@
 #include <fstream>
 
 #include "platform/gateway/testing/gateway_fixture.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/testing/certificate_authority.h"
 
@@ -36,8 +35,7 @@ routes:
   });
 }
 
-TEST(GatewayHost, the_default_of_the_edition_follows_the_target_of_a_split) {
-  const edition::Scoped edition;
+TEST(GatewayHost, the_default_follows_the_target_of_a_split) {
   with_gateway([](Fixture* f) -> Task<> {
     const skerry::testing::CertificateAuthority ca;
     const disk::TemporaryDirectory folder;

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "platform/gateway/stage/feature.h"
-#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -21,8 +20,8 @@ struct RequestBufferKeys {
 
   void declare(Fields& fields) {
     fields.add("request_buffer", size,
-               "A body up to this size is read first, and sent with its length. In the edition, `1MiB` for a `url` "
-               "with HTTP/1.1; otherwise `0`.");
+               "A body up to this size is read first, and sent with its length. The default is `1MiB` for a `url` "
+               "with HTTP/1.1, and otherwise `0`.");
   }
 };
 
@@ -82,8 +81,7 @@ class RequestBufferStage final : public Stage {
 };
 
 Result<StagePtr> make_request_buffer_stage(Setup&, const Route& route) {
-  const bool is_for_web =
-      !route.url.empty() && route.protocol == http::Protocol::kHttp1 && edition::has("gateway.web_defaults");
+  const bool is_for_web = !route.url.empty() && route.protocol == http::Protocol::kHttp1;
   const ByteSize size =
       route.settings.get<RequestBufferKeys>().size.value_or(is_for_web ? kWebRequestBuffer : ByteSize{0});
   if (size.value == 0) return nullptr;

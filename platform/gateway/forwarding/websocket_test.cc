@@ -127,6 +127,7 @@ TEST(GatewayWebSocket, a_trusted_proxy_supplies_the_host_for_the_origin_check) {
       co_await fixture->serve("chat", chat.routes.handler());
       GatewayOptions settings{.routes = {{.path_prefix = "/", .service = "chat"}}};
       settings.trusted_proxies = TrustedProxies::parse({trusted ? "127.0.0.0/8" : "10.0.0.0/8"}).value();
+      settings.trusted_headers = {"x-forwarded-host"};
       co_await fixture->start(std::move(settings));
       http::WebSocketClientOptions options;
       co_await options.headers.add("origin", "https://shop.example");

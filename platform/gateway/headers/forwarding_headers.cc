@@ -55,15 +55,6 @@ bool is_replaced_when_forwarded(std::string_view name) {
   return is_forwarding_header(name) || is_override_header(name) || matches_one_of(kHopHeaders, name);
 }
 
-void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy) {
-  http::internal::remove_headers_if(headers, [&](std::string_view name) {
-    if (!is_forwarding_header(name)) return is_override_header(name);
-    // No proxy sends a spelling such as X_Forwarded_For.
-    return !from_trusted_proxy ||
-           name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string_view::npos;
-  });
-}
-
 void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy,
                               const std::vector<std::string>& trusted_headers) {
   http::internal::remove_headers_if(headers, [&](std::string_view name) {

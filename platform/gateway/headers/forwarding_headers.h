@@ -27,11 +27,8 @@ bool is_method_override(std::string_view name);
 /// Whether forwarding removes or overwrites this header, so that a stage must set it in RequestContext::header_edits.
 bool is_replaced_when_forwarded(std::string_view name);
 
-/// The rule without `trusted_headers`: only a trusted proxy may send forwarding headers, and nobody overrides.
-void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy);
-
-/// The rule with `trusted_headers`, which are in lower case: only a trusted proxy may send those, and nobody may send
-/// any other header that is known to name a client, a host, a scheme or a path.
+/// Only a trusted proxy may send `trusted_headers`, which are in lower case, and nobody may send any other header that
+/// is known to name a client, a host, a scheme or a path.
 void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy,
                               const std::vector<std::string>& trusted_headers);
 

@@ -60,11 +60,8 @@ std::string_view address_header_of(const LimitBy& by) {
 
 std::string address_in(std::string_view header, const RequestContext& context, const GatewayOptions& options) {
   // Arrival has removed the headers that the peer is not trusted with.
-  const http::Headers& headers = context.request.headers;
-  const std::string_view named = last_untrusted_hop(header, headers, options.trusted_proxies);
-  if (named.empty() || named == context.client_address) return context.client_address;
-  const bool is_contradicted = headers.contains("x-forwarded-for") || headers.contains("x-real-ip");
-  return is_contradicted && !options.trusted_headers ? std::string() : std::string(named);
+  const std::string_view named = last_untrusted_hop(header, context.request.headers, options.trusted_proxies);
+  return named.empty() ? context.client_address : std::string(named);
 }
 
 }  // namespace skerry::platform::gateway

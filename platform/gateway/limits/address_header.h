@@ -16,8 +16,7 @@ namespace skerry::platform::gateway {
 /// Which of the three headers the limit names, in lower case. Empty for any other limit.
 std::string_view address_header_of(const LimitBy& by);
 
-/// The address that a limit by that header counts. Empty if the request's headers contradict each other and
-/// `trusted_headers` does not say which to believe; all such requests share one counter.
+/// The address that a limit by that header counts.
 std::string address_in(std::string_view header, const RequestContext& context, const GatewayOptions& options);
 
 }  // namespace skerry::platform::gateway

@@ -18,6 +18,7 @@ using namespace std::chrono_literals;
 std::string limited_yaml(std::string_view keys) {
   return fmt::format(R"(
 trusted_proxies: [127.0.0.1]
+trusted_headers: [x-forwarded-for, x-real-ip, forwarded]
 routes:
   - {{name: main, path_prefix: /, service: app, {0}}}
   - {{name: other, path_prefix: /other, service: app, {0}}})",
@@ -121,16 +122,16 @@ Task<int> status_with(Fixture* f, const char* real_ip, const char* forwarded_for
   co_return (co_await f->get("/", {{"x-real-ip", real_ip}, {"x-forwarded-for", forwarded_for}})).status;
 }
 
-TEST(GatewayLimits, by_a_forwarding_header_give_no_new_counter_for_a_contradicting_one) {
+TEST(GatewayLimits, by_a_forwarding_header_believe_that_header_only_if_it_is_trusted) {
   constexpr std::string_view kQuota = "quota: {requests: 1, by: 'header:X-Real-IP'}";
   with_limits(kQuota, [&](Fixture* f) -> Task<> {
-    EXPECT_EQ(co_await status_with(f, "10.0.0.1", "192.0.2.1"), 200);
-    EXPECT_EQ(co_await status_with(f, "10.0.0.2", "192.0.2.1"), 429);
-    EXPECT_EQ(co_await status_with(f, "192.0.2.1", "10.0.0.3"), 429);
-    EXPECT_EQ(co_await status_with(f, "192.0.2.2", "192.0.2.2"), 200);
-    co_await f->reload_yaml("trusted_headers: [x-real-ip, x-forwarded-for]" + limited_yaml(kQuota));
     EXPECT_EQ(co_await status_with(f, "192.0.2.3", "10.0.0.4"), 200);
     EXPECT_EQ(co_await status_with(f, "192.0.2.3", "10.0.0.5"), 429);
+    co_await f->reload_yaml(
+        fmt::format("trusted_proxies: [127.0.0.1]\nroutes: [{{path: /, service: app, {}}}]", kQuota));
+    EXPECT_EQ(co_await status_with(f, "10.0.0.1", "192.0.2.1"), 200);
+    EXPECT_EQ(co_await status_with(f, "10.0.0.2", "192.0.2.1"), 429);
+    EXPECT_EQ(co_await status_with(f, "10.0.0.2", "192.0.2.2"), 200);
   });
 }
 

@@ -85,7 +85,7 @@ routes:
 - {path: /required, service: first, auth: users}
 - {path_prefix: /optional, service: first, auth: {any_of: [partners], optional: true}}
 - {path: /own, service: second, auth: partners}
-- {path: /public, service: second}
+- {path: /public, service: second, auth: none}
 )";
 
 TEST(GatewayApiDocument, adds_the_authentication_of_routes_and_keeps_ids_unique) {

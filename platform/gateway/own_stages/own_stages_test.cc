@@ -53,6 +53,7 @@ TEST(GatewayOwnStages, run_in_their_places_around_authentication) {
     const std::string token = "Bearer " + auth::FakeIssuer::token(issuer.key, {.subject = "ann"});
     co_await start_with_stages(f, R"(
 auth: {keys: {jwt: {issuer: 'http://issuer', audience: shop}}}
+default_access: allow
 routes:
   - {name: r, path: /, service: app, auth: keys, stages: {a_third: {text: 1.10}, second: true, early: {text: e}}}
   - {path: /off, service: app, stages: {second: false}}

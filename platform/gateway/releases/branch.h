@@ -11,8 +11,6 @@
 
 namespace skerry::platform::gateway {
 
-bool has_split(const Route& route);
-
 class Branch {
  public:
   /// Only the members of `target` that declare_upstream() sets are used.
@@ -22,7 +20,6 @@ class Branch {
     if (!built) return fail(std::move(built));
     route.service = std::move(target.service);
     route.url = std::move(target.url);
-    route.apply_usual_preserve_host();
     route.protocol = target.protocol;
     route.tls = std::move(target.tls);
     auto branch = std::make_unique<Branch>();

@@ -91,7 +91,7 @@ TEST(GatewayMirror, copies_whole_and_streamed_bodies_up_to_the_limit) {
     });
     co_await f->start_yaml(stable_route("mirror: {service: shadow, max_body: 10, timeout: 1h}"));
     for (const std::string body : {"short", "longer than the limit"}) {
-      EXPECT_EQ((co_await f->ask("POST", "/", body)).body, "POST / stable " + body);
+      EXPECT_EQ((co_await f->ask("POST", "/", body)).body, fmt::format("POST / {} {}", f->address.to_string(), body));
       http::Exchange exchange = co_await f->client.open(f->head("POST", "/"), false);
       co_await exchange.write(body);
       co_await skerry::testing::eventually(
@@ -100,7 +100,8 @@ TEST(GatewayMirror, copies_whole_and_streamed_bodies_up_to_the_limit) {
       co_await exchange.finish({});
       EXPECT_EQ((co_await exchange.head()).status, 200);
       http::Body echoed = std::move(exchange).into_body();
-      EXPECT_EQ(co_await echoed.read_all(kMaxFixtureBodyBytes), "POST / stable " + body + "!");
+      EXPECT_EQ(co_await echoed.read_all(kMaxFixtureBodyBytes),
+                fmt::format("POST / {} {}", f->address.to_string(), body) + "!");
     }
     co_await until_copies(f, "failed", 2);
     co_await until_copies(f, "skipped", 2);

@@ -116,8 +116,6 @@ Result<StagePtr> make_split_stage(Setup& setup, const Route& route) {
 
 }  // namespace
 
-bool has_split(const Route& route) { return !route.settings.get<SplitKeys>().targets.empty(); }
-
 Feature split_feature() { return {.route_settings = section<SplitKeys>, .route_stage = make_split_stage}; }
 
 }  // namespace skerry::platform::gateway

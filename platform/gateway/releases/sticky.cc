@@ -8,7 +8,6 @@
 #include "skerry/auth/identity.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/http/cookie.h"
 
 namespace skerry::platform::gateway {
@@ -44,7 +43,7 @@ struct StickyKeys {
 
   void declare(Fields& fields) {
     fields.add("sticky", sticky,
-               "Keeps a caller on one side of `split`, and in the edition on one instance: `subject`, `address`, "
+               "Keeps a caller on one side of `split`, and on one instance: `subject`, `address`, "
                "`header:NAME` or `cookie:NAME`.");
   }
 };
@@ -52,9 +51,7 @@ struct StickyKeys {
 class StickyStage final : public Stage {
  public:
   explicit StickyStage(const Stickiness& sticky)
-      : sticky_(sticky),
-        pin_(sticky.by == Stickiness::By::kCookie && edition::has("gateway.sticky_instances") ? sticky.name + ".sticky"
-                                                                                              : "") {}
+      : sticky_(sticky), pin_(sticky.by == Stickiness::By::kCookie ? sticky.name + ".sticky" : "") {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     if (!pin_.empty()) context->sticky_key = context->request.cookie(pin_).value_or("");
@@ -94,7 +91,6 @@ class StickyStage final : public Stage {
 Result<StagePtr> make_sticky_stage(Setup&, const Route& route) {
   const Stickiness& sticky = route.settings.get<StickyKeys>().sticky;
   if (sticky.by == Stickiness::By::kNothing || route.upstream().empty()) return nullptr;
-  if (!has_split(route) && !edition::has("gateway.sticky_instances")) return nullptr;
   return std::make_shared<StickyStage>(sticky);
 }
 

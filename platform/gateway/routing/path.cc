@@ -12,7 +12,12 @@
 namespace skerry::platform::gateway {
 namespace {
 
-constexpr std::array<std::string_view, 4> kInternalSegments{"metrics", "health", "ready", "debug"};
+bool begins_with_one_of(std::string_view canonical, std::initializer_list<std::string_view> segments) {
+  std::string_view first = canonical.substr(1);
+  first = first.substr(0, first.find_first_of("/;"));
+  return std::ranges::any_of(segments, [&](std::string_view name) { return equals_ignoring_case(first, name); });
+}
+
 constexpr std::string_view kUpperDigits = "0123456789ABCDEF";
 
 int digit_value(char digit) {
@@ -193,10 +198,9 @@ Result<std::string> canonical_path(std::string_view path) {
 }
 
 bool is_internal_path(std::string_view canonical) {
-  std::string_view first = canonical.substr(1);
-  first = first.substr(0, first.find_first_of("/;"));
-  return std::ranges::any_of(kInternalSegments,
-                             [&](std::string_view name) { return equals_ignoring_case(first, name); });
+  return begins_with_one_of(canonical, {"metrics", "health", "ready", "debug"});
 }
+
+bool is_health_path(std::string_view canonical) { return begins_with_one_of(canonical, {"health", "ready"}); }
 
 }  // namespace skerry::platform::gateway

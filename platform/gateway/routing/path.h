@@ -49,5 +49,7 @@ Result<std::string> canonical_path(std::string_view path);
 /// everything below them, ignoring case and path parameters (";x"). Precondition: the path is canonical or a
 /// routing key.
 bool is_internal_path(std::string_view canonical);
+/// Likewise for /health and /ready alone.
+bool is_health_path(std::string_view canonical);
 
 }  // namespace skerry::platform::gateway

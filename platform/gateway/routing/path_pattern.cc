@@ -93,7 +93,7 @@ Result<PathPattern> PathPattern::of(const Route& route) {
   if (Result<> literal = check_literal(route.path_prefix); !literal) return fail(std::move(literal));
   Result<std::string> canonical = canonical_path(route.pattern());
   if (!canonical) return fail(std::move(canonical));
-  if (is_internal_path(*canonical) && !route.admin_paths)
+  if (route.hides(*canonical))
     return refuse("this is an admin path; to open it to the gateway's clients, add admin_paths: true");
   PathPattern pattern{.is_prefix = route.path.empty()};
   if (route.match_slash) pattern.final_slash = canonical->ends_with('/');

@@ -10,7 +10,6 @@
 #include "platform/gateway/routing/target_template.h"
 #include "platform/gateway/stage/feature.h"
 #include "platform/settings/failed_checks.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/http_error.h"
 
@@ -65,7 +64,7 @@ Result<> replace_target(RequestContext& context, std::string target, bool names_
   Result<std::vector<std::string>> readings = other_readings(path);
   if (!readings) return fail(std::move(readings));
   const auto is_hidden = [&](std::string_view key) {
-    return (is_internal_path(key) && !context.route->admin_paths) || (!names_events && is_event_path(key));
+    return context.route->hides(key) || (!names_events && is_event_path(key));
   };
   if (is_hidden(routing_key(path)) || std::ranges::any_of(*readings, is_hidden)) {
     return fail(http::http_error(404, "no route for {} {}", context.request.method, context.request.path()));
@@ -130,7 +129,7 @@ class PrefixRewriteStage final : public Stage {
     co_await replace_target(*context, mapping.to_upstream(request.target), is_event_path(prefix_));
     if (mounts_) announce_prefix(*context, mapping);
     http::Response response = co_await next(context);
-    mapping.knows_prefix = keeps_prefix_single_;
+    mapping.knows_prefix = prefix_.empty();
     if (maps_location_) mapping.restore_location(response.headers);
     if (mounts_) mapping.restore_cookie_paths(response.headers);
     co_return std::move(response);
@@ -159,14 +158,13 @@ class PrefixRewriteStage final : public Stage {
   const std::string prefix_;
   const bool mounts_;
   const bool maps_location_;
-  const bool keeps_prefix_single_ = prefix_.empty() && edition::has("gateway.single_prefix");
 };
 
 Result<StagePtr> make_rewrite_stage(Setup&, const Route& route) {
   const std::optional<RewriteSettings>& rewrite = route.settings.get<RewriteKeys>().rewrite;
   if (!rewrite) return nullptr;
   const std::string& target = rewrite->path.empty() ? rewrite->prefix : rewrite->path;
-  if (!route.admin_paths && is_internal_path(routing_key(target.substr(0, target.find('?'))))) {
+  if (route.hides(routing_key(target.substr(0, target.find('?'))))) {
     return fail(
         invalid_field("rewrite", "this is an admin path; to open it to the gateway's clients, add admin_paths: true"));
   }

@@ -5,10 +5,10 @@
 
 #include "platform/gateway/forwarder_limits.h"
 #include "platform/gateway/protection/protection_settings.h"
+#include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/upstream.h"
 #include "platform/gateway/stage/features.h"
 #include "platform/settings/objection.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/internal/characters.h"
 
@@ -46,6 +46,15 @@ bool is_web_route(const Fields& fields, const Route& route) {
     }
   }
   return route.service.empty() && (!route.url.empty() || is_turned_on(fields.lookup("files")));
+}
+
+/// Many servers have metrics and a profiler at these paths, but a folder has nothing that was not put there.
+void declare_admin_paths(Fields& fields, Route& route) {
+  const bool is_set = fields.add("admin_paths", route.admin_paths,
+                                 "Also serves `/health`, `/ready`, `/metrics` and `/debug`. Without this key, `files` "
+                                 "alone serves all four, a `url` the first two, and a `service` none.");
+  if (is_set || !is_web_route(fields, route)) return;
+  (route.url.empty() ? route.admin_paths : route.health_paths) = true;
 }
 
 Result<> check_written_route(const Route& route) {
@@ -93,13 +102,19 @@ std::string Route::conditions() const {
 std::chrono::milliseconds Route::usual_deadline(std::chrono::milliseconds of_gateway) const {
   // As in nginx. Long polling needs more than the 25 seconds of Socket.IO.
   constexpr std::chrono::milliseconds kWebServerDeadline{60'000};
-  const bool is_for_web = !url.empty() && of_gateway == kDefaultDeadline && edition::has("gateway.web_defaults");
+  const bool is_for_web = !url.empty() && of_gateway == kDefaultDeadline;
   return is_for_web ? kWebServerDeadline : of_gateway;
 }
 
-void Route::apply_usual_preserve_host() {
+bool Route::sends_clients_host() const {
   // An https URL is usually another company's server, which expects its own name.
-  if (usual_preserve_host.has_value()) preserve_host = *usual_preserve_host && !lower_case(url).starts_with("https:");
+  constexpr std::string_view kHttps = "https:";
+  return preserve_host &&
+         (sets_preserve_host || !equals_ignoring_case(std::string_view(url).substr(0, kHttps.size()), kHttps));
+}
+
+bool Route::hides(std::string_view canonical) const {
+  return !admin_paths && is_internal_path(canonical) && !(health_paths && is_health_path(canonical));
 }
 
 void Route::declare(Fields& fields) {
@@ -128,18 +143,15 @@ void Route::declare(Fields& fields) {
   add_condition(fields, "match_query_regex", match_query_regex,
                 "Query parameters whose whole value must match an RE2 expression.");
   declare_upstream(fields, *this);
-  if (!fields.lookup("preserve_host").is_written())
-    usual_preserve_host = edition::has("gateway.defaults.preserve_host");
-  apply_usual_preserve_host();
+  sets_preserve_host = fields.lookup("preserve_host").is_written();
+  if (sets_preserve_host) preserve_host = false;
   fields.add("preserve_host", preserve_host,
-             "Sends the client's `Host` upstream, instead of the service's name or the URL's host.");
+             "Sends the client's `Host` upstream, instead of the service's name or the URL's host. For an `https` URL, "
+             "the default is `false`.");
   fields.add("grpc", grpc, "With `false`, requests that claim to be gRPC get the same limits and timeouts as others.");
-  admin_paths = admin_paths || (is_web_route(fields, *this) && edition::has("gateway.web_defaults"));
-  fields.add("admin_paths", admin_paths,
-             "Also serves `/health`, `/ready`, `/metrics` and `/debug`. In the edition, on for a `url` and `files`.");
-  deadline = fields.duration_or(
-      "deadline", "deadline_ms", deadline,
-      "The timeout for the response to start: 15s, for a `url` in the edition 60s, and none for gRPC.");
+  declare_admin_paths(fields, *this);
+  deadline = fields.duration_or("deadline", "deadline_ms", deadline,
+                                "The timeout for the response to start: 15s, for a `url` 60s, and none for gRPC.");
   fields.check(check_written_route(*this));
   for (const std::string& method : methods) {
     if (!is_common_method(method))

@@ -8,7 +8,6 @@
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/settings/failed_checks.h"
 #include "platform/settings/fields.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/http/conditional.h"
 #include "skerry/http/files.h"
 #include "skerry/http/internal/content_coding.h"
@@ -158,9 +157,7 @@ void StaticFileSettings::declare(Fields& fields) {
   fields.add("fallback", fallback, "The file in `root` for pages that do not exist, such as `index.html`.");
   fields.add("cache_control", cache_control, "The `Cache-Control` of files. HTML always has `no-cache`.");
   fields.add("extensions", extensions, "Endings to try for a missing file: with `[html]`, `/about` is `about.html`.");
-  precompressed = edition::has("gateway.web_defaults");
-  fields.add("precompressed", precompressed,
-             "Serves `NAME.br`, `.zst` or `.gz` to clients that accept it. On in the edition.");
+  fields.add("precompressed", precompressed, "Serves `NAME.br`, `.zst` or `.gz` to clients that accept it.");
   fields.add("follow_links", follow_links, "Also follows symbolic links that leave `root`.");
 }
 

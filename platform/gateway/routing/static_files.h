@@ -18,7 +18,7 @@ struct StaticFileSettings {
   std::string fallback;
   std::string cache_control;
   std::vector<std::string> extensions;
-  bool precompressed = false;
+  bool precompressed = true;
   bool follow_links = false;
 
   void declare(Fields& fields);

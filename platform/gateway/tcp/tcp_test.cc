@@ -124,19 +124,20 @@ TEST(GatewayTcp, skips_an_instance_that_refuses_and_limits_who_connects) {
     f->add_instance("db", closed.address);
     const std::string start =
         "listeners: {db: {address: '127.0.0.1:0', tcp: true}}\ntcp_routes: [{listener: db, service: db, ";
-    co_await f->start_yaml(start + "max_connections: 8}]");
+    co_await f->start_yaml(start + "allow_addresses: ['::/0'], max_connections: 8}]");
     (void)co_await RawConnection::open(first_listener(f)).result();
     co_await wait_for_outcome(f, "db", "unavailable");
     f->resolver->set("db", {{.address = {"127.0.0.1", closed.address.port()}},
                             {.address = {"127.0.0.1", server->address().port()}}});
-    co_await f->reload_yaml(start + "max_connections: 8}]\nupstreams: {db: {connect_timeout: 5s}}");
+    co_await f->reload_yaml(start +
+                            "allow_addresses: ['::/0'], max_connections: 8}]\nupstreams: {db: {connect_timeout: 5s}}");
     std::vector<std::unique_ptr<RawConnection>> open;
     for (int i = 0; i < 8; ++i) {
       open.push_back(co_await RawConnection::open(first_listener(f)));
       open.push_back(co_await server->accept());
     }
-    for (const auto& [keys, outcome] :
-         {std::pair("max_connections: 8", "too_many"), std::pair("allow_addresses: [10.0.0.0/8]", "denied")}) {
+    for (const auto& [keys, outcome] : {std::pair("allow_addresses: ['::/0'], max_connections: 8", "too_many"),
+                                        std::pair("allow_addresses: [10.0.0.0/8]", "denied")}) {
       co_await f->reload_yaml(start + keys + "}]");
       const auto refused = co_await RawConnection::open(first_listener(f));
       EXPECT_EQ(co_await refused->receive_to_end(), "");
@@ -224,8 +225,9 @@ routes: [{{path: /, respond: {{body: own}}}}, {{path: /, hosts: [www.db.test], r
 TEST(GatewayTcp, a_silent_client_gets_the_route_without_hosts) {
   with_gateway([](Fixture* f) -> Task<> {
     const auto server = co_await RawListener::open(any_port());
-    co_await f->start_yaml("header_timeout: 20ms\n" +
-                           tcp_yaml(*server, "}, {listener: db, hosts: [a.test], service: a"));
+    co_await f->start_yaml(
+        "header_timeout: 20ms\n" +
+        tcp_yaml(*server, "}, {listener: db, hosts: [a.test], service: a, allow_addresses: ['::/0']"));
     const auto client = co_await RawConnection::open(first_listener(f));
     const auto upstream = co_await server->accept();
     co_await upstream->send("hello\n");
@@ -235,15 +237,15 @@ TEST(GatewayTcp, a_silent_client_gets_the_route_without_hosts) {
 
 TEST(GatewayTcp, mistakes_are_refused_with_the_next_step) {
   const std::pair<std::string, std::string> cases[] = {
-      {"tcp_routes: [{service: a}]", "serves plain HTTP"},
-      {"tcp_routes: [{listener: other, service: a}]", "add it to gateway.listeners"},
+      {"tcp_routes: [{url: 'tcp://a:1'}]", "serves plain HTTP"},
+      {"tcp_routes: [{listener: other, url: 'tcp://a:1'}]", "add it to gateway.listeners"},
       {"defaults: {deny_addresses: [10.0.0.1]}\ntcp_routes: [{listener: db, service: a}]", "write this list here too"},
-      {"default_access: deny\ntcp_routes: [{listener: db, service: a}]", "add allow_addresses"},
+      {"default_access: deny\ntcp_routes: [{listener: db, url: 'tcp://a:1'}]", "add allow_addresses"},
       {"tcp_routes: [{listener: db}]", "either a service or a url"},
       {"tcp_routes: [{listener: db, url: 'tcp://a'}]", "tcp://host:port"},
       {"tcp_routes: [{listener: db, url: 'http://a:1'}]", "tcp://host:port"},
-      {"tcp_routes: [{listener: db, service: a, hosts: ['a:1']}]", "without scheme and port"},
-      {"tcp_routes: [{listener: db, service: a}, {listener: db, service: b}]", "already takes all other"},
+      {"tcp_routes: [{listener: db, url: 'tcp://a:1', hosts: ['a:1']}]", "without scheme and port"},
+      {"tcp_routes: [{listener: db, url: 'tcp://a:1'}, {listener: db, url: 'tcp://b:1'}]", "already takes all other"},
       {"routes: [{path: /, service: a, listeners: [db]}]", "serves only tcp_routes"}};
   for (const auto& [yaml, reason] : cases)
     EXPECT_PRED_FORMAT2(::testing::IsSubstring, reason,

@@ -12,7 +12,6 @@
 #include "platform/gateway/reload/registry_config.h"
 #include "platform/gateway/stage/features.h"
 #include "platform/gateway/stage/range_checks.h"
-#include "platform/settings/project_edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
 
@@ -37,13 +36,16 @@ Result<> normalize_trusted_headers(std::vector<std::string>& names) {
   return {};
 }
 
-/// Only a trusted proxy can send these headers, so without one, a rule on them never applies.
-void warn_of_rules_on_forwarding_headers(Fields& fields, const std::vector<Route>& routes) {
-  for (std::size_t i = 0; i < routes.size(); ++i) {
-    for (const auto* conditions : {&routes[i].match_headers, &routes[i].match_headers_regex}) {
+/// A forwarding header arrives only from a trusted proxy that is trusted with it.
+void warn_of_rules_on_forwarding_headers(Fields& fields, const GatewayOptions& options) {
+  for (std::size_t i = 0; i < options.routes.size(); ++i) {
+    for (const auto* conditions : {&options.routes[i].match_headers, &options.routes[i].match_headers_regex}) {
       for (const auto& [name, value] : *conditions) {
-        if (is_forwarding_header(name))
-          fields.warn(fmt::format("routes[{}] never matches, because {} needs trusted_proxies", i, name));
+        const bool arrives =
+            !options.trusted_proxies.empty() && std::ranges::count(options.trusted_headers, lower_case(name)) > 0;
+        if (arrives || !is_forwarding_header(name)) continue;
+        fields.warn(fmt::format(
+            "routes[{}] never matches, because {} needs trusted_proxies and an entry in trusted_headers", i, name));
       }
     }
   }
@@ -57,12 +59,12 @@ void warn_of_limits_by_untrusted_headers(Fields& fields, const GatewayOptions& o
   }
   headers.erase("");
   for (const std::string_view header : headers) {
-    if (options.trusted_proxies.empty() && !options.trust_forwarded) {
+    if (options.trusted_proxies.empty()) {
       fields.warn(
           fmt::format("a limit by {0} counts all clients of a load balancer as one; set trusted_proxies to its "
                       "addresses and list {0} in trusted_headers, or write `by: address` if there is none",
                       header));
-    } else if (options.trusted_headers && std::ranges::count(*options.trusted_headers, header) == 0) {
+    } else if (std::ranges::count(options.trusted_headers, header) == 0) {
       fields.warn(
           fmt::format("a limit by {} ignores that header; list it in trusted_headers if the load balancer sets it, or "
                       "write `by: address`",
@@ -83,19 +85,14 @@ void declare_trust(Fields& fields, GatewayOptions& options) {
       fields.check(fail(invalid_field("trusted_proxies", parsed.error().message())));
     }
   }
-  if (!options.trusted_headers) use_edition_default("gateway.trusted_headers", options.trusted_headers);
   if (fields.add("trusted_headers", options.trusted_headers,
-                 "The headers that those load balancers set. Without an edition, all `X-Forwarded-*`, `Forwarded` and "
-                 "`X-Real-IP`.")) {
-    fields.check(normalize_trusted_headers(*options.trusted_headers));
-    if (!proxies.empty() && std::ranges::none_of(*options.trusted_headers, names_the_client))
+                 "The headers that those load balancers set. Other headers that name a client, a host, a scheme or a "
+                 "path are removed. A listed `X-Forwarded-Host` replaces `Host`.")) {
+    fields.check(normalize_trusted_headers(options.trusted_headers));
+    if (!proxies.empty() && std::ranges::none_of(options.trusted_headers, names_the_client))
       fields.warn("all clients of a load balancer count as one; add x-forwarded-for or x-real-ip to trusted_headers");
-  } else if (!proxies.empty() && !options.trusted_headers) {
-    fields.warn(
-        "without trusted_headers, a client can set every X-Forwarded-* header that the load balancer leaves alone; "
-        "list those that it sets, as in trusted_headers: [x-forwarded-for, x-forwarded-proto]");
   }
-  if (proxies.empty() && !options.trust_forwarded) warn_of_rules_on_forwarding_headers(fields, options.routes);
+  warn_of_rules_on_forwarding_headers(fields, options);
   warn_of_limits_by_untrusted_headers(fields, options);
 }
 

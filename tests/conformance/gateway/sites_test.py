@@ -72,7 +72,7 @@ class Sites(proxies.GatewayCase):
                 f"server {{ listen {theirs}; {site.second_nginx} }} }}", f"http://unix:{self.socket}"))
             path = self.folder / f"{name}.yaml"
             path.write_text(
-                f"edition: 2027\ngateway:\n  listeners: {{second: {{address: '{ours}'}}}}\n"
+                f"gateway:\n  listeners: {{second: {{address: '{ours}'}}}}\n"
                 "  defaults: {request_headers: {set: {x-real-ip: '{client_address}'}}}\n  routes:"
                 + textwrap.indent(textwrap.dedent(self.filled(site.routes, f"unix:{self.socket}")), "  "))
             gateway = self.server("gateway", str(path), "--drain-delay", "0s")
