@@ -152,7 +152,8 @@ std::unique_ptr<http::Server> Gateway::make_server(std::string listener, bool wi
   http::internal::ScreenedHandler handler{
       .screen =
           [this](http::Request& request) {
-            if (request.headers.contains("tracestate")) screen_trace_state(request, chain()->options());
+            if (request.headers.contains("tracestate") || request.headers.contains("baggage"))
+              screen_trace_headers(request, chain()->options());
           },
       .handler = [this, name = std::move(listener)](
                      http::Request&& request) { return Chain::handle(chain(), std::move(request), name); },

@@ -78,8 +78,10 @@ bool is_from_trusted_proxy(const http::Request& request, const GatewayOptions& o
 
 }  // namespace
 
-void screen_trace_state(http::Request& request, const GatewayOptions& options) {
+void screen_trace_headers(http::Request& request, const GatewayOptions& options) {
   constexpr std::string_view kName = "tracestate";
+  if (!may_be_set_by_proxy("baggage", options) || !is_from_trusted_proxy(request, options))
+    request.headers.remove("baggage");
   if (may_be_set_by_proxy(kName, options)) {
     if (!is_from_trusted_proxy(request, options)) request.headers.remove(kName);
     return;

@@ -8,9 +8,9 @@
 
 namespace skerry::platform::gateway {
 
-/// Removes the sampling threshold from `tracestate`, unless the peer is trusted with that header. Call it before the
-/// request's span starts, which copies the header.
-void screen_trace_state(http::Request& request, const GatewayOptions& options);
+/// Removes `baggage`, and the sampling threshold from `tracestate`, unless the peer is trusted with that header. Call
+/// it before the request's span starts, which copies both.
+void screen_trace_headers(http::Request& request, const GatewayOptions& options);
 
 /// Fills in the request id, the protocol, and the client's address and host. Removes the headers that the peer is not
 /// trusted with, and those that Connection names: later, a client could use that list to remove what a stage has set.

@@ -60,8 +60,9 @@ void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy,
   http::internal::remove_headers_if(headers, [&](std::string_view name) {
     if (std::ranges::count(trusted_headers, name) > 0) return !from_trusted_proxy;
     return is_forwarding_header(name) || is_override_header(name) || is_vendor_header(name) ||
-           std::ranges::any_of(trusted_headers,
-                               [&](const std::string& listed) { return reads_as_header(name, listed); });
+           reads_as_header(name, "baggage") || std::ranges::any_of(trusted_headers, [&](const std::string& listed) {
+             return reads_as_header(name, listed);
+           });
   });
 }
 

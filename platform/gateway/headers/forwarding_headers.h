@@ -28,7 +28,7 @@ bool is_method_override(std::string_view name);
 bool is_replaced_when_forwarded(std::string_view name);
 
 /// Only a trusted proxy may send `trusted_headers`, which are in lower case, and nobody may send any other header that
-/// is known to name a client, a host, a scheme or a path.
+/// is known to name a client, a host, a scheme or a path. Nor `baggage`, which services believe and pass on.
 void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy,
                               const std::vector<std::string>& trusted_headers);
 

@@ -64,7 +64,6 @@ TEST_P(GatewayTelemetry, propagates_client_trace_to_service) {
     http::Client client({.protocol = protocols.in});
     http::Request request = fixture->request("GET", "/api/orders/1");
     co_await request.headers.add("x-request-id", "given-1");
-    co_await request.headers.add("baggage", "tenant=blue");
     // Sent unchanged, because the test client has no span.
     co_await request.headers.add("traceparent", kParentHeader);
     co_await request.headers.add("tracestate", "vendor=1");
@@ -77,7 +76,6 @@ TEST_P(GatewayTelemetry, propagates_client_trace_to_service) {
     EXPECT_EQ(answer.header("x-request-id"), "given-1");
     EXPECT_EQ(answer.header("got-x-request-id"), "given-1");
     EXPECT_EQ(answer.header("got-tracestate"), "vendor=1");
-    EXPECT_EQ(answer.header("got-baggage"), "tenant=blue");
     const auto sent = telemetry::parse_traceparent(answer.header("got-traceparent"));
     EXPECT_TRUE(sent.has_value()) << answer.header("got-traceparent");
     std::vector<std::unique_ptr<SpanData>> spans;
@@ -123,6 +121,28 @@ TEST_P(GatewayTelemetry, believes_a_sampling_threshold_only_from_a_proxy_that_is
         EXPECT_EQ(answer.header("got-tracestate"), one.second.empty() ? "none" : one.second) << one.first;
         const auto own = co_await finished_span(fixture, [](const SpanData& span) { return span.name == "POST /api"; });
         EXPECT_EQ(own->context.state.header(), one.second) << one.first;
+      }
+    });
+  }
+}
+
+TEST_P(GatewayTelemetry, passes_baggage_on_only_from_a_proxy_that_is_trusted_with_it) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"", "none"},
+      {"trusted_proxies: [127.0.0.1]", "none"},
+      {"trusted_proxies: [192.0.2.1]\ntrusted_headers: [baggage]", "none"},
+      {"trusted_proxies: [127.0.0.1]\ntrusted_headers: [baggage]", "tenant=blue"}};
+  for (const auto& one : cases) {
+    with_gateway([&](Fixture* fixture) -> Task<> {
+      co_await fixture->serve("order", echo_fields);
+      co_await fixture->start_yaml(one.first + "\nroutes: [{path: /api, service: order}]");
+      http::Client client({.protocol = GetParam().in});
+      for (const char* type : {"text/plain", "application/grpc"}) {
+        http::Request request = fixture->request("POST", "/api");
+        co_await request.headers.add("content-type", type);
+        co_await request.headers.add("baggage", "tenant=blue");
+        const Answer answer = co_await fixture->ask(&client, std::move(request));
+        EXPECT_EQ(answer.header("got-baggage"), one.second) << one.first << ' ' << type;
       }
     });
   }

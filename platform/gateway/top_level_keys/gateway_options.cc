@@ -87,7 +87,7 @@ void declare_trust(Fields& fields, GatewayOptions& options) {
   }
   if (fields.add("trusted_headers", options.trusted_headers,
                  "The headers that those load balancers set. Other headers that name a client, a host, a scheme or a "
-                 "path are removed. A listed `X-Forwarded-Host` replaces `Host`.")) {
+                 "path are removed, and so is `baggage`. A listed `X-Forwarded-Host` replaces `Host`.")) {
     fields.check(normalize_trusted_headers(options.trusted_headers));
     if (!proxies.empty() && std::ranges::none_of(options.trusted_headers, names_the_client))
       fields.warn("all clients of a load balancer count as one; add x-forwarded-for or x-real-ip to trusted_headers");
