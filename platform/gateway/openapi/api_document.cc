@@ -51,8 +51,8 @@ Result<> ApiDocument::add(std::string_view service, std::string_view text) {
   for (const auto& [path, operations] : *paths) {
     if (!path.starts_with('/') || !operations.is_object()) continue;
     for (const auto& [method, operation] : operations.as_object()) {
-      const RouteTable::Match match = table_.find(upper_case(method), path, request_);
-      if (match.route == nullptr || match.route->service != service) continue;
+      const RouteTable::Match match = table_.find(upper_case(method), path, request_, listener_);
+      if (match.route == nullptr || match.route->service != service || !is_shown_(*match.route)) continue;
       boost::json::value& merged = make_object_at(paths_, path)[method] = operation;
       add_components(operation, *source);
       if (!merged.is_object()) continue;

@@ -10,11 +10,13 @@
 
 #include <boost/json/value.hpp>
 
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
 
 #include "platform/gateway/auth/auth_keys.h"
+#include "platform/gateway/listener_keys.h"
 #include "platform/gateway/route_table.h"
 #include "skerry/base/result.h"
 
@@ -25,6 +27,12 @@ class ApiDocument {
   /// The table must outlive this. `host` selects among routes with hosts.
   explicit ApiDocument(const RouteTable& table, std::string host = {}, GatewayAuthKeys auth = {})
       : table_(table), request_{.authority = std::move(host)}, auth_(std::move(auth)) {}
+
+  /// Leaves out the operations of other routes. `listener` selects among routes with listeners.
+  void keep_to(std::string listener, std::function<bool(const Route&)> is_shown) {
+    listener_ = std::move(listener);
+    is_shown_ = std::move(is_shown);
+  }
 
   /// Adds the operations routed to this service and the components they reference. Returns INVALID_ARGUMENT and adds
   /// nothing if `text` is not an OpenAPI document.
@@ -45,6 +53,8 @@ class ApiDocument {
   const RouteTable& table_;
   const http::RequestHead request_;
   const GatewayAuthKeys auth_;
+  std::string listener_{kMainListener};
+  std::function<bool(const Route&)> is_shown_ = [](const Route&) { return true; };
   std::set<std::string> ids_;
   std::string missing_;
   boost::json::object paths_;

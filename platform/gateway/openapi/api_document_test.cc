@@ -113,6 +113,39 @@ TEST(GatewayApiDocument, adds_the_authentication_of_routes_and_keeps_ids_unique)
   });
 }
 
+TEST(GatewayApiDocument, lists_no_route_that_is_closed_to_its_reader) {
+  constexpr std::string_view kRoutes = R"(
+openapi: true
+listeners: {inner: {address: '127.0.0.1:0'}}
+auth: {users: {forward: {url: 'http://first'}}}
+routes:
+- {path: /public, service: first, auth: none}
+- {path: /users, service: first, auth: users}
+- {path: /admins, service: first, auth: users, allow: {roles: [admin]}}
+- {path: /forgotten, service: first}
+- {path: /office, service: first, auth: none, allow_addresses: [10.0.0.0/8]}
+- {path: /inner, service: first, auth: none, listeners: [inner]}
+)";
+  const std::pair<std::string, Names> cases[] = {
+      {"default_access: allow", {"/admins", "/forgotten", "/public", "/users"}},
+      {"default_access: deny", {"/public"}},
+      {"- {path_prefix: /, service: first, auth: users}\ndefault_access: deny", {"/public", "/users"}}};
+  for (const auto& one : cases) {
+    with_gateway([&](Fixture* fixture) -> Task<> {
+      co_await fixture->serve("first", [](http::Request) -> Task<http::Response> {
+        http::Response response =
+            http::json(R"({"paths":{"/public":{"get":{}}, "/users":{"get":{}}, "/admins":{"get":{}},
+            "/forgotten":{"get":{}}, "/office":{"get":{}}, "/inner":{"get":{}}}})");
+        response.headers.add_validated("x-skerry-auth-subject", "ann");
+        co_return std::move(response);
+      });
+      co_await fixture->start_yaml(std::string(kRoutes) + one.first);
+      const boost::json::value document = co_await parse_json_value((co_await fixture->get("/openapi.json")).body);
+      EXPECT_EQ(keys(document.at("paths")), one.second) << one.first;
+    });
+  }
+}
+
 TEST(GatewayApiDocument, is_disabled_by_default) {
   with_gateway([](Fixture* fixture) -> Task<> {
     co_await fixture->serve("first", echo_request_line);

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/openapi/openapi_stage.h"
 
+#include <algorithm>
+
+#include "platform/gateway/combinations/protections.h"
+#include "platform/gateway/edge/address_lists.h"
 #include "platform/gateway/openapi/api_document.h"
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/stage/features.h"
@@ -18,11 +22,28 @@ struct OpenApiStage final : Stage {
   Task<http::Response> handle(RequestContext* context, Next) const override {
     context->request.set_route(kOpenApiPath);
     ApiDocument document(*table, context->request.authority, auth_keys);
+    const auto is_visible = [this, context](const Route& route) { return is_shown(route, *context); };
+    document.keep_to(std::string(context->listener), is_visible);
     for (std::size_t i = 0; i < services.size(); ++i) {
+      const auto shows_service = [&](const Route& one) {
+        return one.service == services[i]->service && is_visible(one);
+      };
+      if (std::ranges::none_of(table->routes(), shows_service)) continue;
       const Result<std::string> text = co_await with_timeout(kDescriptionTime, fetch(context, i)).result();
       if (!text || !document.add(services[i]->service, *text)) document.miss(services[i]->service);
     }
     co_return http::json(std::move(document).text());
+  }
+
+  /// A client does not learn of routes that are closed to its address or listener. Under `default_access: deny`, it
+  /// learns only of public routes, and of those that demand what it has shown in order to get the document.
+  bool is_shown(const Route& route, const RequestContext& client) const {
+    if (!is_served_on(route, client.listener) || !route.settings.get<AddressKeys>().admits(client.client_address))
+      return false;
+    if (auth_keys.default_access == DefaultAccess::kAllow) return true;
+    const std::optional<RouteAuth>& wanted = route.settings.get<RouteAuthKeys>().auth;
+    if (wanted && (wanted->any_of.empty() || wanted->optional)) return true;
+    return client.route != nullptr && have_same_access(route, *client.route);
   }
 
   Task<std::string> fetch(const RequestContext* client, std::size_t service) const {

@@ -152,7 +152,10 @@ void GatewayOptions::declare(Fields& fields) {
                   "The maximum size of a request body, or of each message in a gRPC call.");
   if (server.max_body_bytes == 0)
     fields.warn("max_body_bytes: 0 does not mean unlimited; every request body is refused");
-  fields.add("openapi", openapi, "Whether `GET /openapi.json` describes the routed services.");
+  fields.add(
+      "openapi", openapi,
+      "Whether `GET /openapi.json` describes the routed services. Under `default_access: deny`, it lists only public "
+      "routes, and those with the same access as a route for `/` that guards it.");
   declare_trust(fields, *this);
   server.idle_timeout = *fields.duration_or("idle_timeout", "idle_timeout_ms", server.idle_timeout,
                                             "How long a client's connection stays open without a request.");
