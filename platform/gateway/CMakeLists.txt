@@ -35,7 +35,7 @@ skerry_library(platform_gateway
        explain/explain.cc explain/mismatch.cc forwarding/upgrades.cc own_stages/own_stages.cc stage/explaining.cc
        tcp/pass_through.cc tcp/relay.cc tcp/tcp_routes.cc tcp/tcp_server.cc tcp/tcp_settings.cc transcoding/grpc_web.cc
        combinations/unused_keys.cc combinations/open_routes.cc combinations/protections.cc
-       combinations/sample_router.cc stage/sockets.cc reload/lost_protections.cc delivery_path.cc
+       combinations/sample_router.cc stage/sockets.cc reload/lost_protections.cc delivery_path.cc reload/migration.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
        skerry::gateway_interface skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::config_centres skerry::disk skerry::grpc skerry::grpc_services skerry::process
@@ -64,7 +64,7 @@ if(SKERRY_BUILD_TESTS)
          forwarding/bounds_test.cc)
   skerry_test(gateway_features_test DEPS skerry::auth skerry::grpc skerry::platform_gateway_testing
     SRCS explain/explain_test.cc forwarding/upgrades_test.cc own_stages/own_stages_test.cc tcp/tcp_test.cc
-         transcoding/grpc_web_test.cc combinations/combinations_test.cc)
+         transcoding/grpc_web_test.cc combinations/combinations_test.cc reload/migration_test.cc)
   skerry_test(gateway_web_test SRCS edge/web_server_test.cc load_balancing/secure_port_test.cc
     DEPS skerry::disk skerry::platform_gateway_testing skerry::testing)
   skerry_test(gateway_attempts_test SRCS telemetry/attempt_metrics_test.cc DEPS skerry::platform_gateway_testing)

@@ -399,7 +399,8 @@ Task<> LiveGateway::take(Document* document, Result<boost::json::value> version,
              {{"source", document->name}, {"error", document->refusal}});
 }
 
-Task<GatewayOptions> LiveGateway::read_version(std::vector<Document*> changed, std::vector<std::string>* warnings) {
+Task<GatewayOptions> LiveGateway::read_version(std::vector<Document*> changed, std::vector<std::string>* warnings,
+                                               std::vector<std::string>* migrations) {
   // With thousands of routes, even a copy of the settings or their destruction would hold up the worker's requests.
   const auto version = [&](const Document& of) -> const boost::json::value& {
     return std::ranges::count(changed, &of) > 0 ? *of.candidate : of.applied;
@@ -416,10 +417,14 @@ Task<GatewayOptions> LiveGateway::read_version(std::vector<Document*> changed, s
     }
     references_ = std::move(signatures);
   }
+  // The registry's first document belongs to the start, where there is no previous version to keep.
+  const bool is_configured = *configured_.get();
+  const bool may_migrate = !is_configured || (!migrations_.empty() && version(*registry_) == registry_->applied);
   GatewayOptions settings = co_await blocking([&] {
     const boost::json::value none;
     return read_layered_settings(version(file_), registry_ ? version(*registry_) : none,
-                                 {.folder = folder_, .warnings = warnings}, options_.base);
+                                 {.folder = folder_, .warnings = warnings}, options_.base,
+                                 may_migrate ? migrations : nullptr);
   });
   co_await check_registry(settings);
   if (std::ranges::count(changed, &file_) > 0) {
@@ -428,8 +433,6 @@ Task<GatewayOptions> LiveGateway::read_version(std::vector<Document*> changed, s
       co_await Error::failed_precondition("{}: this change needs a restart, and the whole version waits for it",
                                           file_.held_for);
   }
-  // The registry's first document belongs to the start.
-  const bool is_configured = *configured_.get();
   const auto is_edited = [&](const Document* one) {
     return (one == &file_ || is_configured) && *one->candidate != one->applied;
   };
@@ -442,7 +445,8 @@ Task<GatewayOptions> LiveGateway::read_version(std::vector<Document*> changed, s
 
 Task<> LiveGateway::apply(std::vector<Document*> changed, std::function<bool()> commit) {
   std::vector<std::string> warnings;
-  GatewayOptions settings = co_await read_version(changed, &warnings);
+  std::vector<std::string> migrations;
+  GatewayOptions settings = co_await read_version(changed, &warnings, &migrations);
   const bool needs_offer =
       options_.waits_for_offer && std::ranges::count(changed, &file_) > 0 && *file_.candidate != file_.applied;
   bool is_agreed = false;
@@ -453,6 +457,9 @@ Task<> LiveGateway::apply(std::vector<Document*> changed, std::function<bool()> 
   guard.unlock();
   std::vector<boost::json::value> replaced;
   for (const std::string& warning : warnings) log::warning(warning);
+  migrations_ = std::move(migrations);
+  for (const std::string& change : migrations_)
+    log::error("the gateway's document needs a correction", {{"error", change}});
   for (Document* document : changed) {
     replaced.push_back(std::exchange(document->applied, *std::exchange(document->candidate, std::nullopt)));
     document->refusal.clear();
@@ -524,6 +531,8 @@ void LiveGateway::report() {
   }
   if (is_document_lost_) {
     add(*registry_, "lost", "the registry restarted without the document, which this gateway keeps; put it back");
+  } else if (!migrations_.empty()) {
+    add(*registry_, "migrated", migrations_.front() + (migrations_.size() > 1 ? "; the log has more" : ""));
   } else if (registry_) {
     add(*registry_, *configured_.get() ? "applied" : "waiting", registry_->applied.is_null() ? "no document" : "");
   }

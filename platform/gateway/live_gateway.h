@@ -114,7 +114,8 @@ class LiveGateway {
   Task<> take(Document* document, Result<boost::json::value> version, std::function<bool()> commit = {});
   /// Leaves the candidates in place if `commit` declines. Without documents, it only reads the secrets again.
   Task<> apply(std::vector<Document*> changed, std::function<bool()> commit = {});
-  Task<GatewayOptions> read_version(std::vector<Document*> changed, std::vector<std::string>* warnings);
+  Task<GatewayOptions> read_version(std::vector<Document*> changed, std::vector<std::string>* warnings,
+                                    std::vector<std::string>* migrations);
   Task<> publish(const GatewayOptions* settings, std::function<bool()> commit = {});
   Result<> check_registry(const GatewayOptions& settings) const;
   void report();
@@ -135,6 +136,8 @@ class LiveGateway {
   std::map<std::string, std::string> references_;
   bool have_references_changed_ = false;
   std::optional<Document> registry_;
+  /// What migrate_section() has changed in the applied version of that document.
+  std::vector<std::string> migrations_;
   bool has_registry_answered_ = false;
   bool is_document_lost_ = false;
   /// Null unless the document is in a centre other than etcd.

@@ -9,6 +9,7 @@
 #include "platform/gateway/own_stage_types.h"
 #include "platform/gateway/reload/documents.h"
 #include "platform/gateway/reload/lost_protections.h"
+#include "platform/gateway/reload/migration.h"
 #include "platform/gateway/settings.h"
 #include "platform/gateway/testing/auth_fixture.h"
 #include "platform/settings/fields.h"
@@ -204,15 +205,20 @@ TEST(GatewayCombinations, every_key_changes_every_kind_of_route_or_is_refused) {
   }
 }
 
-/// Expects a refusal with this text, or without one a valid section.
+/// Expects a refusal with this text, or without one a valid section. A migration makes either valid.
 void expect_objection(const std::string& yaml, std::string_view problem) {
   SCOPED_TRACE(yaml);
   std::vector<std::string> warnings;
-  const boost::json::value section = config::parse_yaml_as_strings(yaml).value();
+  boost::json::value section = config::parse_yaml_as_strings(yaml).value();
   const Result<GatewayOptions> read = read_settings(section, {.warnings = &warnings});
   const std::string refusal = read ? "" : read.error().message();
   EXPECT_TRUE(problem.empty() ? refusal.empty() : refusal.contains(problem)) << refusal;
   if (read) EXPECT_EQ(warnings, std::vector<std::string>());
+  // The registry's document cannot have this key.
+  if (section.as_object().contains("tls")) return;
+  EXPECT_EQ(migrate_section(section, {}).empty(), problem.empty());
+  const Result<GatewayOptions> migrated = read_settings(section, {});
+  EXPECT_TRUE(migrated) << migrated.error().message();
 }
 
 TEST(GatewayCombinations, a_key_needs_the_keys_that_give_it_an_effect) {

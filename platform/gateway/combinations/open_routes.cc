@@ -91,8 +91,8 @@ void check_narrower_routes(std::span<const SettingValue> written, const GatewayO
         if (!route_value(place(route), protection.key).is_sound()) continue;
         if (!place(route).is_sound() || !place(model).is_sound() || !reported.insert(route).second) continue;
         object_to(place(route)[protection.key],
-                  fmt::format("the route does not inherit this key from {}; repeat it, or write `{}`",
-                              model->conditions(), protection.waiver));
+                  fmt::format("the route does not inherit this key from routes[{}], {}; repeat it, or write `{}`",
+                              model - options.routes.data(), model->conditions(), protection.waiver));
       }
     }
   }

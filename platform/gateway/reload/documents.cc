@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/reload/documents.h"
 
+#include "platform/gateway/reload/migration.h"
 #include "platform/gateway/reload/registry_config.h"
 #include "platform/settings/project_sections.h"
 #include "platform/settings/project_source.h"
@@ -67,7 +68,8 @@ Result<boost::json::value> read_gateway_section(const std::string& file, bool ma
 }
 
 Result<GatewayOptions> read_layered_settings(boost::json::value section, const boost::json::value& document,
-                                             SettingsSource source, GatewayOptions base) {
+                                             SettingsSource source, GatewayOptions base,
+                                             std::vector<std::string>* migrations) {
   Result<GatewayOptions> of_file = read_settings(section, source, base);
   if (!of_file || document.is_null()) return of_file;
   if (!document.is_object())
@@ -86,6 +88,7 @@ Result<GatewayOptions> read_layered_settings(boost::json::value section, const b
     section.as_object()[key] = member.value();
     if (!registry || !registry->allow_local_references) source.remote_keys.emplace_back(key);
   }
+  if (migrations != nullptr) *migrations = migrate_section(section, source);
   if (source.warnings != nullptr) source.warnings->clear();
   return read_settings(section, source, std::move(base));
 }

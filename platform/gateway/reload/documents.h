@@ -8,6 +8,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "platform/gateway/settings.h"
 
@@ -18,9 +19,11 @@ Result<boost::json::value> read_gateway_section(const std::string& file, bool ma
 
 Error missing_gateway_section();
 
-/// Like read_settings(), with the registry's `document` (or null) applied. Blocks.
+/// Like read_settings(), with the registry's `document` (or null) applied. With `migrations`, it
+/// applies migrate_section() to a document that would be refused, and stores what that has changed. Blocks.
 Result<GatewayOptions> read_layered_settings(boost::json::value section, const boost::json::value& document,
-                                             SettingsSource source, GatewayOptions base);
+                                             SettingsSource source, GatewayOptions base,
+                                             std::vector<std::string>* migrations = nullptr);
 
 /// The keys whose values differ between two sections and need a restart, separated by commas.
 std::string changes_that_need_a_restart(const boost::json::value& before, const boost::json::value& after);

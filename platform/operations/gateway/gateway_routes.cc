@@ -22,7 +22,7 @@ constexpr auto kFails = dashboard::Severity::kError;
 constexpr auto kDegrades = dashboard::Severity::kWarning;
 
 // A limit that rejects a client works as intended, and the services' own problems include unreachable instances.
-constexpr std::array<GatewayFault, 13> kGatewayFaults{{
+constexpr std::array<GatewayFault, 14> kGatewayFaults{{
     {"circuit_breaker", "open", kFails, "The circuit breaker of ", " is open"},
     {"circuit_breaker", "half_open", kFails, "The circuit breaker of ", " is open"},
     {"load_shedding", "shedding", kFails, "The gateway sheds requests to ", ""},
@@ -34,6 +34,7 @@ constexpr std::array<GatewayFault, 13> kGatewayFaults{{
     {"outlier_detection", "ejected", kDegrades, "The gateway has ejected an instance of ", ""},
     {"configuration", "refused", kDegrades, "The gateway refused the configuration in the ", ""},
     {"configuration", "lost", kDegrades, "The gateway's document is missing from the ", ""},
+    {"configuration", "migrated", kDegrades, "The gateway's document in the ", " needs a correction"},
     {"limit_store", "counting_locally", kDegrades, "The gateway's limits cannot reach ", ""},
     {"access_log", "failing", kDegrades, "The gateway cannot write the access log ", ""},
 }};
