@@ -1,16 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Opens the data that the releases stored with today's platform and shop: data_test.py BIN_DIR."""
 
-import json
 import subprocess
-import tempfile
-import unittest
 from pathlib import Path
 
 import books
 import running
 from on_events import SHOP, kcat
-from released import FIRST, HERE, SECOND
+from released import FIRST, SECOND, unpack
 from standalone import Standalone
 
 # The archives age, and what they hold must not expire. Metrics cannot be kept for longer than this.
@@ -20,17 +17,10 @@ KEEP_RECORDS_AND_OFFSETS = ("--retention-ms=-1", "--maintenance-interval-ms=8640
 TRACES = {"c748e69bafa4979716431445e28ca561": 42, "19f5162662855f5449346831b149317b": 21}
 
 
-def unpack(test: type[unittest.TestCase], release: Path) -> tuple[Path, dict]:
-    """The data directory and the manifest, valid until the test class ends."""
-    folder = Path(test.enterClassContext(tempfile.TemporaryDirectory()))
-    subprocess.run(["tar", "--zstd", "-xf", HERE / f"data-{release.name}.tar.zst", "-C", folder], check=True)
-    return folder / "data", json.loads((folder / "manifest.json").read_text(encoding="utf-8"))
-
-
 class ShopData:
     """The tests for the data of every release."""
 
-    RELEASE: Path
+    RELEASE: str
     ORDERS: int
 
     @classmethod

@@ -11,25 +11,15 @@ import subprocess
 import urllib.parse
 
 import running
-from data_test import unpack
-from released import THIRD
+from released import HERE, THIRD, part_like, unpack
 from standalone import Standalone, binary
-
-
-def part_like(found, expected):
-    """`found` without the fields that `expected` lacks, because a later version may add some."""
-    if isinstance(found, dict) and isinstance(expected, dict):
-        return {key: part_like(found.get(key), value) for key, value in expected.items()}
-    if isinstance(found, list) and isinstance(expected, list) and len(found) == len(expected):
-        return list(map(part_like, found, expected, strict=True))
-    return found
 
 
 class Desk(running.EndToEnd):
     @classmethod
     def setUpClass(cls) -> None:
         data, cls.manifest = unpack(cls, THIRD)
-        shutil.copytree(THIRD / "desk", data.parent, dirs_exist_ok=True)
+        shutil.copytree(HERE / THIRD / "desk", data.parent, dirs_exist_ok=True)
         # The archive ages, and no setting prolongs a stored key.
         with contextlib.closing(sqlite3.connect(data / "services/desk/desk.db")) as database, database:
             database.execute("update skerry_idempotency set expires_at = 2 * expires_at")

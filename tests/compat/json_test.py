@@ -13,9 +13,9 @@ from pathlib import Path
 import operating
 import running
 from operating import GROUP, TOPIC, Json
-from released import SECOND
+from released import HERE, SECOND
 
-SHAPES = json.loads((SECOND / "json_outputs.json").read_text(encoding="utf-8"))
+SHAPES = json.loads((HERE / SECOND / "json_outputs.json").read_text(encoding="utf-8"))
 TYPES = {str: "string", int: "number", float: "number", bool: "boolean", list: "array", dict: "object"}
 PROMPT_TELEMETRY = "telemetry: {metrics: {scrape: {interval: 1s}}, analysis: {span_metrics: {interval: 1s}}}\n"
 
@@ -44,7 +44,7 @@ class JsonOutputs(operating.Operating):
     @classmethod
     def setUpClass(cls) -> None:
         cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        cls.PROJECT = cls.file("skerry.yaml", (SECOND / cls.PROJECT).read_text() + PROMPT_TELEMETRY)
+        cls.PROJECT = cls.file("skerry.yaml", (HERE / SECOND / "clinic.yaml").read_text() + PROMPT_TELEMETRY)
         super().setUpClass()
 
     @classmethod

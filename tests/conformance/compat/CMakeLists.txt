@@ -1,10 +1,10 @@
 # The part of tests/compat that takes minutes to build. An outside project cannot link sanitized libraries.
 if(NOT SKERRY_SANITIZE)
   set(tests ${PROJECT_SOURCE_DIR}/tests)
-  foreach(suite IN ITEMS GuidesAndExamples NewProjects ThirdHeaders ThirdProject)
+  foreach(suite IN ITEMS ThirdProject FourthProject)
     add_test(NAME conformance.compat.${suite}
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/builds_test.py
-        ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER} ${SKERRY_POSTGRES_BIN} ${suite})
+        ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER} ${suite})
     skerry_long_tests(conformance.compat.${suite})
     set_tests_properties(conformance.compat.${suite} PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77
       ENVIRONMENT PYTHONPATH=${tests}/compat:${tests}/e2e:${tests}/install SKERRY_NEEDS skerry_installable)

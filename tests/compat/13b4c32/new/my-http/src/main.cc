@@ -1,7 +1,0 @@
-#include "service.h"
-
-int main(int argc, char** argv) {
-  skerry::Service app("my-http", argc, argv);
-  set_up(app);
-  return app.run();
-}

@@ -1,6 +1,0 @@
-shop_service(inventory
-  SRCS inventory.cc inventory_commands.cc inventory_routes.cc inventory_store.cc product_changes.cc reservation.cc
-    stock.cc
-  MAIN main.cc
-  TESTS inventory_commands_test.cc inventory_routes_test.cc inventory_store_test.cc inventory_test.cc
-    product_changes_test.cc reservation_test.cc)

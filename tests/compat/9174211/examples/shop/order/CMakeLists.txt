@@ -1,8 +1,0 @@
-shop_service(order
-  SRCS catalogue.cc downstream.cc events_flow.cc new_order.cc order_routes.cc order_rows.cc order_saga.cc
-    order_schema.cc order_store.cc orders.cc recovery.cc sync_flow.cc
-  MAIN main.cc
-  TESTS catalogue_test.cc events_flow_fault_test.cc events_flow_test.cc keyed_mutex_test.cc new_order_test.cc
-    order_config_test.cc order_routes_test.cc order_store_test.cc orders_test.cc recovery_test.cc refusal_test.cc
-  TEST_DEPS shop_inventory shop_logistics shop_payment shop_points shop_user)
-target_link_libraries(shop_order PUBLIC skerry::saga)
