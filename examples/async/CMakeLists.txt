@@ -3,7 +3,7 @@ if(NOT SKERRY_BUILD_TESTS)
   return()
 endif()
 
-skerry_test(async_guide_test SRCS basics_test.cc patterns_test.cc DEPS skerry::resilience)
+skerry_test(async_guide_test SRCS basics_test.cc patterns_test.cc mistakes_test.cc DEPS skerry::resilience)
 # The check wraps the sources, but clang-tidy needs a compile command for each in the debug build.
 if(SKERRY_UNITY_BUILD)
   skerry_check_lifetimes(async_guide_test)
