@@ -1,7 +1,9 @@
 # skerry_check_lifetimes(TARGET)
 #
 # Makes clang 19 or later warn when a source of TARGET stores or returns a Task that refers to a temporary or a local
-# variable. The sources need no annotations. Does nothing with other compilers. See "Lifetimes" in docs/learn/async.md.
+# variable. The sources need no annotations. Does nothing with other compilers. See docs/build/coroutine-mistakes.md.
+# A std::function with a reference parameter, such as http::Handler, cannot be annotated: if clang reports
+# `return handler(std::move(request))`, write `co_return co_await handler(std::move(request))`.
 #
 # Clang needs a pragma before and after each source, which a unity build with one source per batch provides. The target
 # cannot use a precompiled header, because the pragma must also cover the standard library. Sources that CMake leaves

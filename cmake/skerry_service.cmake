@@ -3,7 +3,12 @@
 #
 # One service of a project: the library NAME_lib and the program NAME. With BUILD_TESTING, also the tests NAME_test,
 # NAME_sql and, with clang, NAME_lifetimes. With CHECK_LIFETIMES, the library itself is compiled with
-# skerry_check_lifetimes(). All targets get skerry_add_checks(). docs/build/projects.md explains the arguments.
+# skerry_check_lifetimes(). All targets get skerry_add_checks().
+#
+# The files are in DIRECTORY, or else in the current source directory. The folder of MAIN and the project's root are on
+# the include path. DEPS and TEST_DEPS are libraries besides skerry::service and skerry::testing_service. In clang's
+# debug builds, all services share a precompiled header, which can hide a missing include from all but the lifetime
+# test and the release build.
 #
 #   skerry_add_service(mailer DIRECTORY services/mailer MAIN main.cc SOURCES service.cc DEPS greeter_api)
 

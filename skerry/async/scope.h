@@ -117,7 +117,8 @@ class Scope {
   internal::ScopeState& state_;
 };
 
-/// Runs body(scope), which returns a Task<T>, waits for the children and returns the body's value.
+/// Runs body(scope), which returns a Task<T>, waits for the children and returns the body's value. A child's panic
+/// cancels the others and is rethrown in the caller, even if another child had already failed with an error.
 template <class F>
 auto with_scope(F body) -> Task<typename std::invoke_result_t<F&, Scope&>::value_type> {
   using T = typename std::invoke_result_t<F&, Scope&>::value_type;

@@ -17,7 +17,7 @@
 // An exception that escapes a task is a panic and is rethrown in the awaiting task.
 //
 // Take parameters by value: a stored task outlives the temporaries that its reference parameters are bound to. The
-// CMake function skerry_check_lifetimes(TARGET) makes clang report that mistake (docs/learn/async.md).
+// CMake function skerry_check_lifetimes(TARGET) makes clang report that mistake (docs/build/coroutine-mistakes.md).
 #pragma once
 
 #include <coroutine>

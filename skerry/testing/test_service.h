@@ -62,7 +62,7 @@ class TestService {
   /// The service port, as "127.0.0.1:41234".
   const std::string& address() const;
 
-  /// Sends a request from make_request over the network, and reads the whole response.
+  /// Sends a request from make_request over the network, and reads the whole response. Follows no redirects.
   http::Response send(http::Request request);
   http::Response get(std::string target, const TestHeaders& headers = {});
   http::Response del(std::string target, const TestHeaders& headers = {});
@@ -93,7 +93,8 @@ class TestService {
   }
 
   /// Gives an event to the service's subscriptions, and returns when it has been handled. Events with the same
-  /// `options.id` are duplicates. Errors: see events::ServiceBus::deliver.
+  /// `options.id` are duplicates. Errors: see events::ServiceBus::deliver. It uses the real inbox, ordering and
+  /// transactions, but retries without delays. What the service publishes also reaches its own subscriptions.
   template <events::EventMessage M>
   Result<> deliver(std::string topic, const M& message, std::string key = {}, events::PublishOptions options = {}) {
     options.topic = std::move(topic);
@@ -124,7 +125,9 @@ class TestService {
 
   /// Moves the clock forwards, and waits for each job, task in memory and retry that is due on the way. The clock
   /// keeps ticking. It is that of system_now(), jobs, tokens, caches in memory, and delayed tasks and events; sleeps
-  /// and timeouts do not follow it. The whole process shares it, until the last TestService is destroyed.
+  /// and timeouts do not follow it. The whole process shares it, until the last TestService is destroyed. Other
+  /// services see the move as a jump. Delayed events arrive shortly afterwards, so use wait_for_events(). Rate limits,
+  /// certificates, Redis, brokers and the time functions of SQL keep the real time.
   void advance_clock(std::chrono::milliseconds by);
   /// Like advance_clock(), but in one step, so that jobs miss their runs as if the service had been down.
   void jump_clock(std::chrono::milliseconds by);
