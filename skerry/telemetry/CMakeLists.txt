@@ -4,7 +4,7 @@ skerry_library(telemetry
        metrics/process_metrics.cc metrics/prometheus_text.cc metrics/registry.cc
        internal/process_logger.cc
   DEPS skerry::async
-  PRIVATE_DEPS fmt::fmt spdlog::spdlog prometheus-cpp::core
+  PRIVATE_DEPS fmt::fmt prometheus-cpp::core
   TESTS ambient_test.cc attribute_test.cc baggage_test.cc export_queue_test.cc log_test.cc metrics_test.cc
         runtime_metrics_test.cc sampler_test.cc span_context_test.cc span_test.cc telemetry_test.cc trace_id_test.cc)
 skerry_header_samples(telemetry SRC header_samples.cc)

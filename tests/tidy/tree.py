@@ -13,7 +13,7 @@ from pathlib import Path
 
 SKIPPED_FOLDERS = {".git", "build", "node_modules", "dist", ".skerry", ".cache", "__pycache__"}
 # Released code, which today's rules do not apply to.
-FROZEN = ("tests/compat/9174211/", "tests/compat/13b4c32/", "tests/compat/2f632e69/", "tests/compat/support/")
+FROZEN = ("tests/compat/2f632e69/", "tests/compat/a3eeaaee/")
 CPP_ENDINGS = (".h", ".cc")
 TEXT_ENDINGS = (".h", ".cc", ".go", ".ts", ".tsx", ".css", ".html", ".py", ".sh", ".cmake", ".txt", ".md", ".proto",
                 ".yaml", ".json", ".in")
