@@ -65,7 +65,7 @@ bool holds_path(const std::string& folder, const std::string& path) {
   return whole(path).starts_with(whole(folder));
 }
 
-Result<> check_copied_names(const image::Files& files, const ProgramPaths& programs, std::set<std::string>& warnings) {
+Result<> check_copied_names(const image::Files& files, const ProgramPaths& programs) {
   for (const auto& [path, file] : files) {
     const std::filesystem::path whole = "/" + path;
     if (whole.string().contains("/.wh."))
@@ -74,8 +74,8 @@ Result<> check_copied_names(const image::Files& files, const ProgramPaths& progr
     if (whole.parent_path() == "/usr/bin" && whole.filename() != kOwnImage && programs.contains(whole.filename()))
       return fail(Error::invalid_argument("--copy: {} is the path of a service's program", whole.string()));
     if (whole.filename() == ".env" || whole.extension() == ".env" || path.ends_with("/.git/"))
-      warnings.insert(fmt::format("everyone who can pull the images can read {}; copy only what the services need",
-                                  whole.string()));
+      return fail(Error::invalid_argument(
+          "--copy: everyone who can pull the images could read {}; copy only what the services need", whole.string()));
   }
   return {};
 }
@@ -144,7 +144,7 @@ Result<std::set<std::string>> write_images(const ImageOptions& options,
   if (!base) return fail(base.error());
   const Result<image::Files> copies = copied_files(options, *base);
   if (!copies) return fail(copies.error());
-  if (Result<> fits = check_copied_names(*copies, *programs, warnings); !fits) return fail(std::move(fits));
+  if (Result<> fits = check_copied_names(*copies, *programs); !fits) return fail(std::move(fits));
   image::ImagePacker packer;
   // Reading the programs twice keeps only one of them in memory.
   for (const bool is_trial : {true, false}) {
