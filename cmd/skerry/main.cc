@@ -95,6 +95,7 @@ void add_project_file_commands(CLI::App& app, std::string& file) {
 
 CLI::App* add_deploy_command(CLI::App& app, platform::DeployOptions& options) {
   CLI::App* command = app.add_subcommand("deploy", "Print a project's manifests for Kubernetes or Knative");
+  command->footer(kDeployNotes);
   command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
   command->add_option("--image", options.image, "Each service's image, such as registry.example/{name}:1.0")
       ->required();
@@ -126,6 +127,7 @@ CLI::App* add_deploy_command(CLI::App& app, platform::DeployOptions& options) {
 
 CLI::App* add_image_command(CLI::App& app, platform::ImageOptions& options) {
   CLI::App* command = app.add_subcommand("image", "Build a project's container images, without a container engine");
+  command->footer(kImageNotes);
   command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
   command->add_option("NAME", options.names, "A service, or skerry for the platform; default: all");
   command->add_option("--image", options.image, "Each image's name, such as registry.example/{name}:1.0")
@@ -336,6 +338,7 @@ CLI::App* add_mcp_command(CLI::App& app, platform::DashboardArguments& arguments
 
 CLI::App* add_migrate_command(CLI::App& app, MigrateCommand& options) {
   CLI::App* command = app.add_subcommand("migrate", "Move a stopped system's data to PostgreSQL, Kafka and etcd");
+  command->footer(kMigrateNotes);
   command->add_option("FILE", options.system.project_file, "The project file")->capture_default_str();
   command->add_option("--data", options.system.data, "Data directory; default: .skerry next to FILE");
   command->add_option("--database", options.targets.database,

@@ -21,6 +21,45 @@ namespace {
 
 namespace backup = platform::backup;
 
+constexpr const char* kBackupNotes = R"(
+A backup holds the SQLite databases, the broker, the registry and the releases from one moment, and then the
+services' other files. It has no telemetry.
+- A damaged database of a service fails the backup. So do another backup that writes to the same directory,
+  and a disk without room for the data and 64 MiB more. Older backups stay.
+- Any other damaged database, and a file that changes during five attempts to copy it, is saved with a
+  warning. The newest backup with a good copy of it stays.
+- Nothing is deleted without --keep or --keep-daily, and never before the new backup is verified. Days are
+  in UTC, and count only if they have a backup. Backups of other data, and those that you have renamed,
+  stay.
+- After a store is lost, the backups that have it stay until skerry confirm, and the newest until you delete
+  it. If a service's data shrinks to less than a quarter, the backup before that stays until it has grown
+  again.
+- Writes wait while the databases are locked. After 0.4 s the backup lets them go on and tries again. If it
+  hangs meanwhile, it is killed after 4 s. A database without a write-ahead log waits for its whole copy.
+- A backup has at most 500,000 files. What root saves gets the owner of the directory.
+The exit code is 2 for a mistake in the command line, and 1 for a failure.)";
+constexpr const char* kVerifyNotes = R"(
+It compares the checksums, runs SQLite's quick_check, and opens the registry and the broker's log. It also
+fails if the program of a current release is missing, or the backup was taken after an unconfirmed loss.)";
+constexpr const char* kSendNotes = R"(
+It needs restic 0.14 or later, and a repository that restic init has created. It checks the repository's
+structure after the upload, but does not read the data back, as restic check --read-data does.
+- Only snapshots that this host has sent of the same data expire. Where the host name keeps changing, set
+  RESTIC_HOST. Remove the snapshots of a host that is gone with restic forget. Space is freed at most once
+  an hour.
+- The lock of a restic that was killed on this machine is removed. That of a lost machine lapses after 30
+  minutes.)";
+constexpr const char* kRestoreNotes = R"(
+It verifies the backup first, and never chooses an older one for you. It asks for a name if there are
+backups of different data. Use the version of skerry that took the backup, or a newer one.
+- It writes only to the data directory: /srv/todo.db comes back as elsewhere/srv/todo.db. The system does
+  not start until you have moved such files to their places, or after a restore that was killed.
+- The retention of events begins anew at the next start.
+- With --restic, it only reads the repository, and ignores its locks.)";
+constexpr const char* kConfirmNotes = R"(
+It accepts exactly the changes that were last refused, once. Afterwards, start the system again or run
+skerry ctl apply. To rename a service and keep its data, set its data_name instead.)";
+
 /// Prints the warnings, and returns "registry, broker, 6 databases, 4.2 MiB".
 std::string report_contents(const backup::Manifest& manifest, std::string_view when = " (when the backup was taken)") {
   for (const std::string& warning : manifest.warnings) print_to(stderr, "warning: {}{}\n", warning, when);
@@ -95,6 +134,12 @@ BackupCommands::BackupCommands(CLI::App& app)
   }
   restore_->add_option("--data", data_, "The data directory, which must be missing or empty")->capture_default_str();
   confirm_->add_option("--data", data_, "The data directory; its system may be running")->capture_default_str();
+  // A subcommand would inherit a footer that is set before it is added.
+  backup_->footer(kBackupNotes);
+  verify->footer(kVerifyNotes);
+  send->footer(kSendNotes);
+  restore_->footer(kRestoreNotes);
+  confirm_->footer(kConfirmNotes);
 }
 
 std::optional<int> BackupCommands::run() const {

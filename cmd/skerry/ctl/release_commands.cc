@@ -25,6 +25,77 @@
 namespace skerry::cmd {
 namespace {
 
+constexpr const char* kReleaseNotes = R"(
+The exit code is 0 if the new version stays, and 1 if it is refused or rolled back. The release goes on if
+you close the terminal, but not if skerry run stops. It needs write access to the data directory, and is
+refused under --watch.
+
+Verdicts:
+- A difference counts only when chance cannot explain it. A step that ends with a suspicion lasts up to four
+  times as long. With --step-duration 0s, nothing is compared. A request counts when it has ended.
+- For 4xx, the tolerance is ten points if the old version was measured at another time. Jobs are never too
+  slow.
+- It is also rolled back if a route has vanished, if it gets none of its requests, or if it leaves a busy
+  topic or queue untouched for 20 s. Failures that began before the release do not count.
+- A command is judged by the gateway's responses for each route, and with a sidecar also by other services'
+  calls.
+
+Gates:
+- The smoke test runs once, before the first new instance gets requests. It has the service's environment
+  and SKERRY_GATEWAY. Its own requests are not judged.
+- Each of up to ten conditions is a comparison without bool, which holds if any series passes within one
+  more step. No data counts as false. $version is the new instances' version label, such as r2.
+- A manual release waits up to 24 hours after the last step in which both versions run.
+
+Programs and folders:
+- The first release saves the running program as release 1. The project file's program must still exist. You
+  may move it, but replacing it has no effect. To stop using releases, stop skerry run, remove
+  releases/SERVICE from the data directory, and confirm that at the next start.
+- Only a program gets the step for migrations, and only if it runs beside the old version. A script gets it
+  if its help lists --migrate-only.
+- One file replaces a command's first word, but not a launcher of another name, such as /usr/bin/node.
+- A folder becomes the working directory, with all of its files, including .git and .env. It is refused if
+  it has more than 200,000 entries, a socket, a pipe, a device, or a relative link that leads out of it.
+  Releases share equal files. Release 1 is the project's own working directory, which is not copied.
+- The copy is read-only, except for root. Files that a program writes there are a problem, and are never
+  deleted.
+
+Settings:
+- They win over the project file, are inherited by later releases, and take at most 128 KiB. ${file:PATH} is
+  read whenever a process starts, ${NAME} is a variable of skerry run, and $${ is a literal ${.
+- Only the project file may set PORT, libpq's variables, OTEL_EXPORTER_*, and SKERRY_* other than
+  SKERRY_CONFIG_*, SKERRY_LOG_* and SKERRY_WORKERS.
+
+Over ssh:
+- The login must ask no questions, and both ends need the same version of skerry. Files are named on this
+  machine, and ${file:PATH} on the server.
+- Nothing changes if a host does not answer, is busy, or has missed a release that this one does not make up
+  for.
+- The first host runs all steps, and each further one is watched for one step. If one fails, the others
+  return to the old version, unless they have had the new one for 24 hours.
+- A broken connection is made again three times. After that, run the command again: it skips the hosts that
+  are done.)";
+constexpr const char* kRollbackNotes = R"(
+It skips the steps, and undoes no migration. The last five replaced and the last five rolled back releases
+are kept.
+- If the old version waits 10 s for a lock on its database, the new one is stopped first. If the old version
+  does not start, the new one stays, and the exit code is 1.
+- It waits for a registry that is down. On a full disk, it is recorded once there is room; until then, a
+  restart of skerry run undoes it.
+- With --ssh, it takes back the version on trial, or else the newest, on the hosts that have it. Each host
+  numbers its own releases, so --to needs a single host.)";
+constexpr const char* kUpgradeNotes = R"(
+If the new version cannot run the project or open the data, the old one goes on, and the exit code is 1. If
+neither can start, a second process keeps serving the gateway until you correct the cause.
+- It is refused during a release, on a nearly full disk, while changes of services, platform or gateway are
+  not applied, and if the gateway listens on a Unix domain socket.
+- Downloads, WebSockets and event streams that outlast the routes' deadlines are cut. The gateway forgets
+  its cache, the counts of its limits, and its switches. Clients of the registry and the broker must
+  reconnect.
+- Sleeping services are woken first. A sidecar keeps the old version until its service restarts. What
+  services print meanwhile may be missing from the log search.
+- It is not tested under systemd or with control groups.)";
+
 using platform::release::ServiceReleases;
 
 // As in the systemd unit of the manual.
@@ -71,12 +142,14 @@ ReleaseCommands::ReleaseCommands(CLI::App& app) {
   back->add_option("SERVICE", service_, "A service of the project file")->required()->check(refuse_empty_name, "", "");
   back->add_option("--to", rollback_.to, "The number of another release that is kept");
   add_outcome_options(*back);
+  back->footer(kRollbackNotes);
   CLI::App* on = add(ctl, "promote", "Let a release go on that was started with --manual and waits");
   on->add_option("SERVICE", service_, "A service of the project file")->required()->check(refuse_empty_name, "", "");
   add_outcome_options(*on);
   CLI::App* listing = add(ctl, "releases", "List the versions that have been released, newest first");
   add_ssh_options(*listing)->needs(listing->add_option("SERVICE", service_, "Only those of this service"));
-  add(ctl, "upgrade", "Replace the running skerry with the file at its path, while requests and services go on");
+  add(ctl, "upgrade", "Replace the running skerry with the file at its path, while requests and services go on")
+      ->footer(kUpgradeNotes);
   add(ctl, "receive", "Carry out what --ssh sends; it is the only command that such a key needs");
 }
 
@@ -124,6 +197,7 @@ void ReleaseCommands::add_release(CLI::App& ctl) {
   command.add_flag_callback(
       "--no-migrate", [this] { request_.migrates = false; }, "Do not run the program with --migrate-only first");
   add_gates(command);
+  command.footer(kReleaseNotes);
   add_outcome_options(command);
 }
 

@@ -9,7 +9,9 @@ namespace skerry::platform {
 void ResticEntry::declare(Fields& fields) {
   fields.required("repository", repository, "A repository that restic init has created, in restic's notation.");
   fields.add("password", password, "The repository's password. Without it, restic's own variables apply.");
-  fields.add("env", env, "Further variables for restic alone, such as the keys of the storage.");
+  fields.add("env", env,
+             "Further variables for restic alone, such as the keys of the storage. Under systemd, an `sftp:` "
+             "repository needs its key and known hosts in the machine's `ssh_config`.");
   fields.add("keep", keep, "As backup.keep, which is the default. With 0, Skerry deletes nothing in the repository.");
   fields.add("keep_daily", keep_daily, "As backup.keep_daily, which is the default.");
   fields.add("stall_timeout", stall_timeout, "How long restic may make no progress before it is stopped.");
@@ -28,12 +30,18 @@ Result<> check_exclusion(std::string_view pattern) {
 }
 
 void BackupEntry::declare(Fields& fields) {
-  fields.required("directory", directory, "Where the backups go, each into a folder of its own.");
-  fields.add("schedule", schedule, "A cron expression or an interval, as for recurring jobs.");
+  fields.required("directory", directory,
+                  "Where the backups go, each into a folder of its own. It must be outside the data directory.");
+  fields.add("schedule", schedule,
+             "A cron expression or an interval, as for recurring jobs. A backup that was due while the system was down "
+             "is taken at its start, and a failed one again within five minutes. One may take six hours. It is "
+             "overdue, which is a problem, when the next one is due or after an hour.");
   fields.add("zone", zone, "The time zone of the schedule.");
   fields.add("keep", keep, "How many of the newest backups to keep.");
   fields.add("keep_daily", keep_daily, "Also keep the last backup of this many days.");
-  fields.add("include", include, "Further files and folders, outside the data directory.");
+  fields.add("include", include,
+             "Further files and folders, outside the data directory. Those of `SKERRY_DATABASE`, `SKERRY_DATA` and the "
+             "gateway's automatic certificates are always included.");
   fields.add("exclude", exclude, "Patterns for files to leave out, such as services/web/cache or /srv/files/*.tmp.");
   fields.add("partial", partial, "Back up although a database or the broker is external.");
   fields.add("restic", restic, "Also send each backup to a restic repository.");

@@ -64,14 +64,18 @@ void PodEntry::declare(Fields& fields) {
   fields.add("node_selector", node_selector, "The labels that the pod's node must have.");
   fields.add("service_account_annotations", service_account_annotations, "Annotations, such as for a cloud identity.");
   fields.add("read_only_root", read_only_root, "Whether the pod can write only to its volumes and `/tmp`.");
-  fields.add("migration_job", migration_job, "Whether a Job migrates the program's database before its pods start.");
+  fields.add(
+      "migration_job", migration_job,
+      "Whether a Job migrates the program's database before its pods start, with six retries and no time limit.");
   fields.add("volume", volume,
              "Whether the service keeps files in a persistent volume at `/data`, which limits it to one pod. A program "
              "with SQLite and each slot always have one. Other services can write only to `/tmp`.");
 }
 
 void DashboardEntry::declare(Fields& fields) {
-  declare_dns_names(fields, "allowed_hosts", allowed_hosts, "The host names under which an ingress serves it.");
+  declare_dns_names(
+      fields, "allowed_hosts", allowed_hosts,
+      "The host names under which an ingress serves it. Add the ingress's namespace to `trusted_namespaces`.");
   fields.add("collector", collector, "With `platform.otlp`: the URL of the query port of that Skerry collector.");
   if (!collector.empty() && !collector.starts_with("http://") && !collector.starts_with("https://")) {
     fields.refuse("collector", "expected a URL such as http://collector.monitoring.svc:16686");
@@ -84,7 +88,9 @@ void KubernetesEntry::declare(Fields& fields) {
   fields.add("service_accounts", service_accounts, "Whether each workload has an account of its own.");
   declare_dns_names(fields, "image_pull_secrets", image_pull_secrets, "The Secrets with logins for image registries.");
   fields.add("network_policies", network_policies, "Whether only the gateway accepts connections from other pods.");
-  declare_dns_names(fields, "trusted_namespaces", trusted_namespaces, "The namespaces that may connect to every pod.");
+  declare_dns_names(
+      fields, "trusted_namespaces", trusted_namespaces,
+      "The namespaces that may connect to every pod. Those of KEDA and Knative are added if the project uses them.");
   fields.add("gateway_instances", gateway_instances, "The number of gateway pods.");
   if (gateway_instances < 1 || gateway_instances > kMaxGatewayInstances) {
     fields.refuse("gateway_instances", fmt::format("expected 1 to {}", kMaxGatewayInstances));
