@@ -74,8 +74,6 @@ constexpr OptionName kOptions[] = {
      &OptionTexts::advertise},
     {"--admin", "SKERRY_ADMIN", "Address for /metrics, /health, /ready and /debug", &OptionTexts::admin},
     {"--data", "SKERRY_DATA", "Directory for persistent data", &OptionTexts::data},
-    {"--cache-directory", "SKERRY_CACHE_DIRECTORY",
-     "Directory for copies of the registry and configuration; default: --data", &OptionTexts::cache_directory},
     {"--etcd", "SKERRY_ETCD", "URL of the registry, or 'none'", &OptionTexts::etcd},
     {"--etcd-user", "SKERRY_ETCD_USER",
      "name:password for the registry; prefer the variable, since other users can see flags", &OptionTexts::etcd_user},
@@ -254,6 +252,7 @@ Result<ServiceOptions> read_service_options(const std::string& service, int argc
       .add_option("--kafka-property", texts.kafka_properties,
                   "A Kafka client property as KEY=VALUE; repeatable [SKERRY_KAFKA_PROPERTIES]")
       ->allow_extra_args(false);
+  texts.cache_directory = environment("SKERRY_CACHE_DIRECTORY").value_or("");
   texts.config_centre = environment(config::internal::kCentreVariable).value_or("");
   texts.require_config = environment("SKERRY_REQUIRE_CONFIG").value_or("");
   parser.add_flag("--require-config{true}", texts.require_config,

@@ -73,6 +73,7 @@ struct ServiceOptions {
   net::HostPort admin{.host = "127.0.0.1", .port = 0};
   std::filesystem::path data;
   /// For the copies of the registry and of the configuration, which a start uses while their server is away.
+  /// SKERRY_CACHE_DIRECTORY, or else `data`.
   std::filesystem::path cache_directory;
   /// Comma-separated registry URLs. Empty: no registry.
   std::string etcd;

@@ -38,6 +38,11 @@ std::string refusal_of(std::vector<const char*> arguments, Variables variables =
   return read.options ? "accepted" : read.options.error().message();
 }
 
+TEST(ServiceOptions, keep_their_caches_in_the_data_directory_unless_a_variable_names_another) {
+  EXPECT_EQ(read_options({"--data", "/data"}).options->cache_directory, "/data");
+  EXPECT_EQ(read_options({"--data", "/data"}, {{"SKERRY_CACHE_DIRECTORY", "/tmp"}}).options->cache_directory, "/tmp");
+}
+
 TEST(ServiceOptions, require_the_configuration_only_on_request) {
   const Variables on{{"SKERRY_REQUIRE_CONFIG", "true"}};
   EXPECT_FALSE(read_options({}).options->require_config);
