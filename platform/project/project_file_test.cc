@@ -244,6 +244,9 @@ TEST(ProjectFile, explains_other_settings_without_printing_secrets) {
       {"services: [{env: [{name: A, value: hunter2}]}]", "NAME=value"},
       {"services: [{env: [NO_SUCH_NAME]}]", "no value"},
       {"services: [{env: {A: '${NO_SUCH_NAME:?ask ops}'}}]", "ask ops"},
+      {"platform: {etcd: $ETCD}", "write ${NAME}"},
+      {"services: [{name: a, program: a, env: {A: $PASSWORD_2}}]", "write ${NAME}"},
+      {"services: [{name: a, program: a, env: {DB_PASSWORD: 'file:x'}}]", "write ${file:PATH}"},
       {"gateway: {trusted_proxies: [localhost]}", "CIDR"},
       {"gateway: {idle_timeout_ms: 0}", "at least 1"},
       {"platform: {kafka: {broker: x}}", "brokers, properties"},
@@ -261,11 +264,10 @@ TEST(ProjectFile, warns_about_valid_settings_that_are_probably_mistakes) {
       {"", "empty"},
       {"gateway: {routes: [{path_prefix: /, service: a, methods: [get, PSOT]}]}", "PSOT"},
       {"telemetry: {alerts: {receivers: [{name: team}]}}", "nobody gets an alert"},
-      {"platform: {etcd: $ETCD}", "write ${NAME}"},
       {"gateway: {max_body_bytes: 0}", "unlimited"},
       {"gateway: {routes: [{service: a}, {service: a}]}", "shadowed"},
       {"gateway: {routes: [{path_prefix: /a, url: 'http://localhost/'}]}", "does not strip"},
-      {"services: [{name: a, program: a, env: {DB_PASSWORD: 'file:x'}}]", "${file:PATH}"}};
+      {"services: [{name: a, program: a, env: {SIGNING_KEY: 'file:x'}}]", "${file:PATH}"}};
   for (const auto& [text, cause] : causes) {
     const std::vector<std::string> warnings = parse_project_file(text).value().warnings;
     EXPECT_TRUE(warnings.size() == 1 && warnings[0].contains(cause)) << text;

@@ -38,6 +38,12 @@ bool has_reference(std::string_view text) {
   return false;
 }
 
+/// Such as $API_KEY_2, but not $1.
+bool is_shell_variable(std::string_view text) {
+  return text.size() > 1 && text[0] == '$' && text[1] > '9' &&
+         text.find_last_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == 0;
+}
+
 bool is_deferred(const ReadingRules& rules, std::string_view written) {
   return rules.references == References::kDeferred && (has_reference(written) || written.starts_with(kFileReference));
 }
@@ -156,8 +162,9 @@ std::string SettingValue::text() const {
     return {};
   }
   if (references == References::kVerbatim || !written.contains('$')) return std::string(written);
-  if (written.size() > 1 && written.find_last_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ_") == 0) {
-    warn("$NAME is not expanded; write ${NAME} for an environment variable");
+  if (is_shell_variable(written)) {
+    refuse("$NAME is not expanded; write ${NAME} for an environment variable");
+    return {};
   }
   if (has_reference(written) && is_remote()) {
     refuse(kNoLocalAccess);

@@ -203,7 +203,12 @@ std::string read_variable(const std::string& name, const SettingValue& variable,
   const bool is_secret =
       name.contains("PASSWORD") || name.contains("SECRET") || name.contains("TOKEN") || name.ends_with("KEY");
   if (is_secret && variable.with(References::kVerbatim).text().starts_with(config::internal::kFileReference)) {
-    variable.warn("the service gets file:PATH as written; ${file:PATH} reads the file");
+    // Under another name, it may be the location of a key, which the service opens itself.
+    if (name.ends_with("PASSWORD") || name.ends_with("SECRET") || name.ends_with("TOKEN")) {
+      variable.refuse("the text file:PATH would be the secret; write ${file:PATH} to read the file");
+    } else {
+      variable.warn("the service gets file:PATH as written; ${file:PATH} reads the file");
+    }
   }
   std::string text = variable.text();
   if (text.contains('\0')) variable.refuse("an environment variable cannot hold a NUL byte");
