@@ -90,6 +90,9 @@ void add_project_file_commands(CLI::App& app, std::string& file) {
   check->add_flag("--programs")
       ->description("Also run each program with --describe, and compare the answer with the file");
   check->add_option("FILE", file, "The project file")->capture_default_str();
+  check->footer(
+      "Needs the variables and files that FILE names, but no network. Exit codes: 0 if there are at most warnings, 2 "
+      "if there is a mistake. A mistake can hide others, so check again after correcting it.");
   app.add_subcommand(kSchema, "Print the JSON Schema of the project file, for editors");
 }
 
@@ -195,6 +198,11 @@ CLI::App* add_dev_command(CLI::App& app, platform::DevOptions& options) {
                       "Address of the dashboard; beyond loopback it asks for a token");
   add_allowed_host_option(*command, options.allowed_hosts);
   if (options.is_production) add_host_options(*command, options);
+  command->footer(options.is_production
+                      ? "Exit codes: 0 after a graceful stop, 1 if the platform fails or a program is missing, 2 for "
+                        "an invalid command line or project file. Services that fail are restarted."
+                      : "Exit codes: 0 after a graceful stop, 1 if the platform fails, a program is missing or every "
+                        "service fails to start, 2 for an invalid command line or project file.");
   return command;
 }
 

@@ -17,6 +17,10 @@ namespace {
 
 constexpr std::string_view kSidecarUsage = "Usage: skerry sidecar --service NAME [OPTIONS] -- PROGRAM [ARGUMENTS...]";
 
+constexpr std::string_view kSidecarExitCodes =
+    "The sidecar exits with its program, and with that exit code or 128 plus the signal; after a shutdown, with 0.\n"
+    "It exits with 1 if the program cannot be run or exceeds a timeout, and with 2 for invalid options.";
+
 // The Service needs its name before it parses the other flags.
 std::string take_service_name(std::vector<std::string>& arguments) {
   constexpr std::string_view kFlag = "--service";
@@ -44,7 +48,7 @@ int run_sidecar(std::vector<std::string> arguments) {
   arguments.erase(separator, arguments.end());
   settings.service = take_service_name(arguments);
   if (asks_for_help(arguments)) {
-    print_to(stdout, "{}\n\n", kSidecarUsage);
+    print_to(stdout, "{}\n\n{}\n\n", kSidecarUsage, kSidecarExitCodes);
     settings.service = "sidecar";
   } else if (settings.service.empty() || settings.command.empty()) {
     return refuse_usage("sidecar", fmt::format("the service or the program is missing\n{}", kSidecarUsage));

@@ -26,13 +26,22 @@ bool names_in(const std::vector<std::string>& list, std::string_view name) {
 
 void Policy::declare(Fields& fields) {
   fields.required("from", from, "The callers: services, `gateway`, SPIFFE IDs or `*`.");
-  fields.required("to", to, "The services that they may call, or `*`.");
+  fields.required("to", to,
+                  "The services that they may call, or `*`. A service that is named here accepts only what some policy "
+                  "allows, and health checks.");
   if (to.empty()) fields.refuse("to", "expected at least one service");
-  if (fields.add("path_prefix", path_prefix, "Allows only this path and those below it.") && path_prefix.empty()) {
+  if (fields.add("path_prefix", path_prefix,
+                 "Allows only this path and those below it. A gRPC call is a POST to `/PACKAGE.SERVICE/METHOD`. No "
+                 "path with `..`, a backslash, or an encoded dot or slash matches, and headers such as "
+                 "`X-Original-URL` must be allowed too.") &&
+      path_prefix.empty()) {
     object_to(fields.lookup("path_prefix"), "it is empty, so every path is allowed; give it a value or remove it");
   }
   if (!path_prefix.empty() && !path_prefix.starts_with('/')) fields.refuse("path_prefix", "must begin with /");
-  if (fields.add("methods", methods, "Allows only these HTTP methods.") && methods.empty()) {
+  if (fields.add("methods", methods,
+                 "Allows only these HTTP methods. A method in a header such as `X-HTTP-Method-Override`, or behind a "
+                 "sidecar in the field `_method`, must be allowed too.") &&
+      methods.empty()) {
     object_to(fields.lookup("methods"), "it is empty, so every method is allowed; list some or remove it");
   }
   for (const std::string& method : methods) {
@@ -48,13 +57,18 @@ void MtlsSettings::declare(Fields& fields) {
     fields.refuse("trust_domain", "expected a lowercase name such as shop.example");
   }
   std::chrono::milliseconds lifetime = certificate_lifetime;
-  fields.add("certificate_lifetime", lifetime, "How long a service's certificate is valid.");
+  fields.add("certificate_lifetime", lifetime,
+             "How long a service's certificate is valid. From 2s to 365d. It is replaced after half of that, and "
+             "cannot be revoked.");
   if (lifetime < kMinCertificateLifetime || lifetime > kMaxCertificateLifetime) {
     fields.refuse("certificate_lifetime", "expected a duration from 2s to 365d");
   }
   certificate_lifetime = std::chrono::floor<std::chrono::seconds>(lifetime);
   std::string directory;
-  fields.add("authority", directory, "A directory with `ca.crt` and `ca.key`, instead of a new CA.");
+  fields.add("authority", directory,
+             "A directory with `ca.crt` and `ca.key`, instead of a new CA. The key must not be encrypted. Append the "
+             "issuers of an intermediate CA to `ca.crt`; services then trust all identities below its root. The "
+             "generated CA lasts 10 years; to replace it, stop `skerry` and delete `mtls` in the data directory.");
   if (!directory.empty()) authority = fields.rules().folder / directory;
 }
 

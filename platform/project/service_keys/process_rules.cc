@@ -30,15 +30,19 @@ Result<RestartRule> RestartRule::parse(std::string_view text) {
 }
 
 void ResourceLimits::declare(Fields& fields) {
-  fields.add("memory", memory, "The memory of an instance, which is killed if it needs more; 0 is no limit.");
+  fields.add("memory", memory,
+             "The memory of an instance, which is killed if it needs more; 0 is no limit. Its child processes and its "
+             "sidecar count too. Needs `--cgroups`, and limits swap only if the kernel accounts for that.");
   if (memory.value != 0 && memory.value < kMinMemoryLimitBytes)
     fields.refuse("memory", "expected at least 4MiB, with a unit");
-  fields.add("cpus", cpus, "The processor time of an instance, in cores, such as 0.5; 0 is no limit.");
+  fields.add("cpus", cpus,
+             "The processor time of an instance, in cores, such as 0.5; 0 is no limit. Needs `--cgroups`.");
   if (cpus != 0 && (cpus < kMinCpuLimit || cpus > kMaxCpuLimit)) {
     fields.refuse("cpus", fmt::format("expected {} to {} cores", kMinCpuLimit, kMaxCpuLimit));
   }
   fields.add("open_files", open_files,
-             "The open files and connections of each process; 0 keeps the limit of `skerry`.");
+             "The open files and connections of each process; 0 keeps the limit of `skerry`. It cannot exceed the hard "
+             "limit of `skerry`.");
   if (open_files != 0 && open_files < kMinOpenFilesLimit)
     fields.refuse("open_files", fmt::format("expected at least {}", kMinOpenFilesLimit));
 }

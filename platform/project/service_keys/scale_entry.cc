@@ -25,7 +25,10 @@ void add_scale_duration(Fields& fields, std::string_view key, std::chrono::milli
 }  // namespace
 
 void LagEntry::declare(Fields& fields) {
-  const bool has_topics = fields.add("topics", topics, "The topics whose waiting events count.");
+  const bool has_topics =
+      fields.add("topics", topics,
+                 "The topics whose waiting events count. Those that a sidecar subscribes to are added with `min: 0`. "
+                 "For a work queue on Kafka, name the queue, and `QUEUE.workers` as the `group`.");
   if (fields.add("topic", topics, "Another name for `topics`.") && has_topics) {
     fields.refuse("topic", "conflicts with `topics`; keep one of them");
   }
@@ -41,7 +44,9 @@ void LagEntry::declare(Fields& fields) {
       fields.custom<std::string>("group", "The consumer group. Defaults to the service's `data_name`.");
   // Anything but a text leaves the default in place.
   group = name.with(&ReadingRules::is_unused, !name.is_text()).text();
-  add_count(fields, "threshold", threshold, kMaxScaleCount, "The waiting events that one instance is meant to handle.");
+  add_count(
+      fields, "threshold", threshold, kMaxScaleCount,
+      "The waiting events that one instance is meant to handle. There is at most one instance for each partition.");
   fields.skip_empty_texts();
   add_scale_duration(fields, "interval", interval, "How often the waiting events are counted.");
 }
@@ -50,13 +55,19 @@ void ScaleEntry::declare(Fields& fields) {
   fields.add("min", min, "The fewest instances; with 0, an idle service stops.");
   add_count(fields, "max", max, kMaxInstances, "The most instances.");
   if (min > max) fields.refuse("min", fmt::format("expected at most max, which is {}", max));
-  add_count(fields, "concurrency", concurrency, kMaxScaleCount, "The most requests in flight per instance.");
+  add_count(fields, "concurrency", concurrency, kMaxScaleCount,
+            "The most requests in flight per instance. The gateway makes further ones wait. Streams and WebSockets "
+            "count until they end. Calls from other services are not limited.");
   add_count(fields, "target_utilization", target_utilization, 100, "The percentage of `concurrency` to aim for.");
   add_count(fields, "max_waiting", max_waiting, kMaxScaleCount, "The most requests that wait for an instance.");
   fields.skip_empty_texts();
-  add_scale_duration(fields, "start_timeout", start_timeout, "How long a request waits for an instance.");
+  add_scale_duration(fields, "start_timeout", start_timeout,
+                     "How long a request waits for an instance. The route's `deadline` starts afterwards. A process "
+                     "that hangs at its start is replaced after twice this time.");
   add_scale_duration(fields, "idle_timeout", idle_timeout, "How long the last instance runs without work.");
-  add_scale_duration(fields, "window", window, "The time over which the load is averaged.");
+  add_scale_duration(fields, "window", window,
+                     "The time over which the load is averaged. A burst is noticed within a tenth of it, and instances "
+                     "stay until a whole one has not needed them.");
   const SettingValue events = fields.custom<LagEntry>("lag", "Also scales by the events that wait for the service.");
   if (events.is_written()) read_setting(events, lag.emplace());
 }

@@ -152,7 +152,9 @@ void check_launch(Fields& fields, const ServiceEntry& service) {
 }
 
 void declare_lifetime(Fields& fields, ServiceEntry& service) {
-  fields.add("once", service.once, "Whether the command does its work and exits. Dependents wait for its success.");
+  fields.add("once", service.once,
+             "Whether the command does its work and exits. Dependents wait for its success. It runs at every start and "
+             "after every change of it, without a time limit, so it must be safe to repeat.");
   if (service.once) service.restart = *RestartRule::parse("no");
   fields.add("restart", service.restart,
              "After which exits it starts again: `always`, `on-failure`, `on-failure:N` or `no`. Defaults to `always`, "
@@ -225,7 +227,8 @@ Result<> check_service_name(std::string_view key, std::string_view name) {
 
 void ServiceEntry::declare(Fields& fields) {
   fields.advise(kComposeAdvice);
-  fields.required("name", name, "The name that the service registers under.");
+  fields.required("name", name,
+                  "The name that the service registers under. Up to 63 characters from `a-z`, `0-9`, `-` and `_`.");
   fields.check(check_service_name("name", name));
   if (fields.add("data_name", data_name,
                  "The first name of a renamed service. Its folder, database, consumer groups, jobs, configuration and "
@@ -233,7 +236,9 @@ void ServiceEntry::declare(Fields& fields) {
     fields.check(check_service_name("data_name", data_name));
     if (fields.lookup("release_of").is_set()) fields.refuse("data_name", "a release has the data of its service");
   }
-  fields.add("program", program, "An executable that uses the Skerry library, next to the file or next to `skerry`.");
+  fields.add("program", program,
+             "An executable that uses the Skerry library, next to the file or next to `skerry`. It gets no arguments; "
+             "use a script to pass some.");
   command = read_command(fields.custom<TextList>(
       "command",
       "Instead of `program`: a shell command, or any program and its arguments. It listens on `HOST` and `PORT`. "
@@ -244,35 +249,50 @@ void ServiceEntry::declare(Fields& fields) {
       "env",
       "Environment variables. A list holds `NAME=value`, and a name without a value passes on that variable of "
       "`skerry`. Other secrets in its environment do not reach the service.");
-  fields.add("env_file", env_files, "Files of `NAME=value` lines with further variables. `env` overrides them.");
+  fields.add("env_file", env_files,
+             "Files of `NAME=value` lines with further variables. `env` overrides them. A later file overrides an "
+             "earlier one.");
   fields.custom("config", "The service's configuration, as the layer above its defaults.");
   fields.add("database_connections", database_connections,
              "The most connections of each instance to PostgreSQL or MySQL. Defaults to 10.");
   if (database_connections == 0) fields.refuse("database_connections", "expected at least 1");
   fields.add("release_of", release_of, "An earlier service whose data this one shares.");
-  add_verbatim(fields, "build", build, "A shell command that `skerry dev --watch` runs.");
+  add_verbatim(fields, "build", build,
+               "A shell command that `skerry dev --watch` runs. It runs in the file's directory, at the start and "
+               "after each change. If it fails, the old processes keep serving.");
   add_verbatim(fields, "watch", watch,
                "The paths whose changes run `build`, or else restart the service. Defaults to the file's directory.");
   add_verbatim(
       fields, "watch_files", watch_files,
       "Patterns for the files that count, such as `*.go`. Defaults to C++ sources with `build`, and to all without.");
-  add_verbatim(fields, "watch_ignore", watch_ignore, "Patterns for the files and directories that do not count.");
+  add_verbatim(fields, "watch_ignore", watch_ignore,
+               "Patterns for the files and directories that do not count. One with a slash matches the path from the "
+               "file's directory, and any other a name.");
   if (!watch_ignore.empty() && build.empty() && watch.empty() && watch_files.empty()) {
     fields.refuse("watch_ignore", "nothing is watched; add `watch`");
   }
   declare_traits(fields, *this);
-  fields.add("working_directory", working_directory, "Where the processes run, relative to the project file.");
-  fields.add("port", port, "The port of a command that ignores `PORT`; 0 gives each instance a free one.");
+  fields.add("working_directory", working_directory,
+             "Where the processes run, relative to the project file. Defaults to the file's directory for a `command`, "
+             "and to that of `skerry` for a `program`.");
+  fields.add("port", port,
+             "The port of a command that ignores `PORT`; 0 gives each instance a free one. Free ports are from 17000 "
+             "to 19999.");
   health_check =
-      declare_check(fields, "health_check", "When an instance is ready: `tcp`, `http:/PATH`, `grpc` or `none`.");
-  fields.add("protocol", protocol, "How the gateway calls a command: `http1` or `http2`.");
+      declare_check(fields, "health_check",
+                    "When an instance is ready: `tcp`, `http:/PATH`, `grpc` or `none`. A `command` defaults to `tcp`, "
+                    "which does not notice a hang. With `none`, it gets no port and is not registered.");
+  fields.add("protocol", protocol,
+             "How the gateway calls a command: `http1` or `http2`. Defaults to `http2` only with a gRPC health check.");
   if (SettingShape* shape = fields.described()) shape->words = {"http1", "http2"};
   if (const SettingValue names = fields.lookup("depends_on"); names.is_mapping()) {
     names.refuse(
         "expected a list of names, without conditions: a service is awaited until it is ready, and one with `once: "
         "true` until it has succeeded");
   }
-  fields.add("depends_on", depends_on, "The services that must be ready, or have succeeded, before this one starts.");
+  fields.add("depends_on", depends_on,
+             "The services that must be ready, or have succeeded, before this one starts. One that sleeps counts as "
+             "ready. At a shutdown, this one stops first.");
   sidecar = declare_sidecar(fields);
   declare_supervision(fields, *this);
   declare_lifetime(fields, *this);

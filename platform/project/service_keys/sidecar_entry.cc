@@ -77,24 +77,38 @@ struct SidecarKeys {
 
   void declare(Fields& fields) {
     const SidecarSettings usual;
-    flags["subscribe"] = subscriptions_text(
-        declare_subscriptions(fields, "subscribe", "The events for the program; as a string, `TOPIC=PATH,...`."));
+    flags["subscribe"] =
+        subscriptions_text(declare_subscriptions(fields, "subscribe",
+                                                 "The events for the program; as a string, `TOPIC=PATH,...`. Callers "
+                                                 "of the service cannot post to these paths."));
     add(fields, "api_port", usual.api_port, "The port of the loopback API; 0 picks a free one.");
-    add(fields, "http_proxy", usual.http_proxy, "Whether the program gets `HTTP_PROXY`.");
+    add(fields, "http_proxy", usual.http_proxy,
+        "Whether the program gets `HTTP_PROXY`. gRPC libraries then need `no_grpc_proxy=127.0.0.1`.");
     add(fields, "start_timeout", usual.start_timeout, "How long the program may take to become healthy.");
     add(fields, "stop_timeout", usual.stop_timeout, "The time between SIGTERM and SIGKILL.");
-    add(fields, "unhealthy_timeout", usual.unhealthy_timeout, "How long the program may be unhealthy; 0 is for ever.");
-    add(fields, "request_timeout", usual.request_timeout, "How long the program may take to respond.");
-    add(fields, "call_timeout", usual.call_timeout, "How long a called service may take to respond.");
+    add(fields, "unhealthy_timeout", usual.unhealthy_timeout,
+        "How long the program may be unhealthy; 0 is for ever. Unless set, it is at least the service's "
+        "`unresponsive_timeout`.");
+    add(fields, "request_timeout", usual.request_timeout,
+        "How long the program may take to respond. 0 is no limit. A gRPC call uses its own deadline.");
+    add(fields, "call_timeout", usual.call_timeout,
+        "How long a called service may take to respond. 0 is no limit. A gRPC call uses its own deadline.");
     add(fields, "max_concurrent_requests", usual.max_concurrent_requests,
-        "The most requests that wait for the program.", 1);
-    add(fields, "max_concurrent_calls", usual.max_concurrent_calls, "The most calls that wait for one service.", 1);
-    add(fields, "call_attempts", usual.call_attempts, "The attempts of a call that is safe to repeat.", 1);
+        "The most requests that wait for the program. Further ones get 503.", 1);
+    add(fields, "max_concurrent_calls", usual.max_concurrent_calls,
+        "The most calls that wait for one service. Further ones get 429.", 1);
+    add(fields, "call_attempts", usual.call_attempts,
+        "The attempts of a call that is safe to repeat. That is a GET, HEAD, OPTIONS, PUT or DELETE after a broken "
+        "connection, 429, 502, 503 or 504, unless its body is chunked or above 64 KiB.",
+        1);
     add(fields, "breaker_min_calls", usual.breaker_min_calls,
-        "The calls in 10 seconds before a breaker can open; 0 turns breakers off.");
+        "The calls in 10 seconds before a breaker can open; 0 turns breakers off. It opens when half of them have "
+        "failed.");
     add(fields, "breaker_open_time", usual.breaker_open_time, "How long an open breaker rejects calls.");
-    flags["auth_headers_from"] = read_comma_list(fields.custom<TextList>(
-        "auth_headers_from", "The callers whose `x-skerry-auth-*` headers are passed on. Defaults to `gateway`."));
+    flags["auth_headers_from"] = read_comma_list(
+        fields.custom<TextList>("auth_headers_from",
+                                "The callers whose `x-skerry-auth-*` headers are passed on. Defaults to `gateway`. "
+                                "Takes names, SPIFFE IDs or `*`, and needs `platform.mtls`."));
   }
 };
 

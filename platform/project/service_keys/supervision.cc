@@ -42,7 +42,8 @@ void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choo
              fields.custom<std::string>(
                  "restart_order",
                  "`start_first` stops an instance only when its replacement is ready, and is the default for a "
-                 "`program`. With `stop_first`, the default for a `command`, two versions never run at once."));
+                 "`program`. With `stop_first`, the default for a `command`, two versions never run at once. A service "
+                 "with a fixed port or with `slots` always stops first."));
   if (SettingShape* shape = fields.described()) shape->words = {"start_first", "stop_first"};
   if (read_unless_empty(order, service.restart_order)) order.one_of({"start_first", "stop_first"});
   const auto add_timeout = [&](std::string_view key, std::string& out, std::string_view text) {
@@ -53,9 +54,12 @@ void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choo
   add_timeout("unresponsive_timeout", service.unresponsive_timeout,
               "Restarts a process that has not answered for this long. 0 leaves it alone. Defaults to 2m.");
   add_timeout("drain_timeout", service.drain_timeout,
-              "How long an instance may finish its requests. Defaults to what their deadlines need.");
+              "How long an instance may finish its requests. Defaults to what their deadlines need. That is one second "
+              "more than the longest `deadline` of any route, at least 16s, and at least the timeouts of triggers and "
+              "sidecars. At most 1h.");
   add_timeout("start_timeout", service.start_timeout,
-              "How long an instance may take to become ready. 0 means the platform's limit.");
+              "How long an instance may take to become ready. 0 means the platform's limit. That is 60s, or the "
+              "seconds in `SKERRY_DEV_START_TIMEOUT`. It also applies to releases and to the sidecar.");
   add_timeout("min_healthy_time", service.min_healthy_time,
               "How long a new instance must pass its checks before an old one stops. Defaults to 5s under `skerry "
               "run`, and to 0 under `skerry dev`.");

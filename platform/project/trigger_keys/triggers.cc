@@ -37,17 +37,21 @@ struct TriggerRetryKeys {
 
   void declare(Fields& fields) const {
     fields.skip_empty_texts();
-    fields.add("attempts", trigger->max_attempts, "The attempts before an event becomes a dead letter.");
+    fields.add("attempts", trigger->max_attempts,
+               "The attempts before an event becomes a dead letter. 404, 408, 409, 429, 5xx, a timeout and a broken "
+               "connection are retried; any other failure ends the attempts at once. A restart resets the count.");
     if (trigger->max_attempts < 1 || trigger->max_attempts > kMaxTriggerAttempts) {
       fields.refuse("attempts", fmt::format("expected 1 to {}", kMaxTriggerAttempts));
     }
-    add_trigger_duration(fields, "delay", trigger->first_delay, "The wait before the second attempt.");
+    add_trigger_duration(
+        fields, "delay", trigger->first_delay,
+        "The wait before the second attempt. It doubles each time. A longer `Retry-After` wins, up to an hour.");
     if (trigger->first_delay.count() == 0) fields.refuse("delay", "expected at least 1ms");
     trigger->max_delay = std::max(trigger->max_delay, trigger->first_delay);
     add_trigger_duration(fields, "max_delay", trigger->max_delay, "The longest wait between two attempts.");
     if (trigger->max_delay < trigger->first_delay) fields.refuse("max_delay", "expected at least retry.delay");
     add_trigger_duration(fields, "unavailable_timeout", trigger->unavailable_timeout,
-                         "How long an event waits for an endpoint that is unavailable.");
+                         "How long an event waits for an endpoint that is unavailable. That uses up no attempts.");
     fields.add("unavailable_statuses", trigger->unavailable_statuses,
                "The statuses, such as 503, that mean that the endpoint is unavailable.");
     if (std::ranges::any_of(trigger->unavailable_statuses, [](auto status) { return status < 400 || status > 599; })) {
@@ -62,8 +66,12 @@ struct TriggerKeys {
 
   void declare(Fields& fields) {
     fields.name("trigger");
-    fields.required("topic", trigger.topic, "The topic whose events are delivered.");
-    fields.add("filter", trigger.filter, "The attributes that an event must have. A final `*` matches any rest.");
+    fields.required("topic", trigger.topic,
+                    "The topic whose events are delivered. A new trigger starts with the oldest event, in the consumer "
+                    "group `trigger-NAME`.");
+    fields.add("filter", trigger.filter,
+               "The attributes that an event must have. A final `*` matches any rest. A record's key is "
+               "`partitionkey`, and a record that is no CloudEvent has the type `skerry.kafka.record`.");
     for (const auto& [name, values] : trigger.filter) {
       if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789") != std::string::npos) {
         fields.refuse("filter." + name, "expected the name of an attribute, such as type or source");
@@ -75,14 +83,19 @@ struct TriggerKeys {
     fields.add("retry", retry, "How failed deliveries are repeated.");
     fields.skip_empty_texts();
     declare_format(fields);
-    fields.add("reply", trigger.reply, "The topic for the events that the endpoint responds with.");
+    fields.add("reply", trigger.reply,
+               "The topic for the events that the endpoint responds with. A response of 202 has none. A chain of "
+               "replies ends after 255.");
     TriggerReplay replay = TriggerReplay::kSkip;
-    fields.add("on_replay", replay, "Whether a replay delivers past events again, and publishes their replies.");
+    fields.add(
+        "on_replay", replay,
+        "Whether a replay delivers past events again, and publishes their replies. With `skip`, a replay is refused.");
     trigger.delivers_replays = replay != TriggerReplay::kSkip;
     trigger.replies_to_replays = replay == TriggerReplay::kDeliverAndReply;
     add_trigger_duration(fields, "timeout", trigger.timeout, "How long one delivery may take.");
     if (trigger.timeout.count() == 0) fields.refuse("timeout", "expected at least 1ms");
-    fields.add("concurrency", trigger.concurrency, "The most deliveries at once.");
+    fields.add("concurrency", trigger.concurrency,
+               "The most deliveries at once. Events with the same key are delivered one by one.");
     if (trigger.concurrency < 1 || trigger.concurrency > kMaxTriggerConcurrency) {
       fields.refuse("concurrency", fmt::format("expected 1 to {}", kMaxTriggerConcurrency));
     }
@@ -96,7 +109,9 @@ struct TriggerKeys {
     std::map<std::string, std::string> headers;
     fields.add("name", name, "A trigger's unique name. A subscription has no `name`, `service` or `url`.");
     fields.add("service", trigger.service, "The service that gets the events.");
-    fields.add("path", path, "The path at that service. Defaults to `/`.");
+    fields.add("path", path,
+               "The path at that service. Defaults to `/`. The gateway of `skerry run` and `skerry dev` lets clients "
+               "post there only by a route that names this path.");
     fields.add("url", url, "Instead of `service` and `path`: any HTTP endpoint.");
     fields.add("headers", headers, "Further headers of each request.");
     if (trigger.group.empty()) {
@@ -125,10 +140,15 @@ struct TriggerKeys {
     fields.add("mode", mode, "Whether the event's attributes are sent as headers, or with the data in a JSON body.");
     if (mode == TriggerMode::kStructured) trigger.mode = events::ContentMode::kStructured;
     TriggerData data = TriggerData::kJson;
-    fields.add("data", data, "Whether protobuf data is converted to JSON.");
+    fields.add("data", data,
+               "Whether protobuf data is converted to JSON. Without `descriptors`, the type comes by gRPC reflection "
+               "from the service that published the event, and events wait while that is down.");
     trigger.protobuf_as_json = data == TriggerData::kJson;
     std::string file;
-    if (!fields.add("descriptors", file, "A file with the descriptor set of the protobuf types.")) return;
+    if (!fields.add("descriptors", file,
+                    "A file with the descriptor set of the protobuf types. `protoc --include_imports "
+                    "--descriptor_set_out=FILE` writes it."))
+      return;
     Result<std::string> bytes = config::internal::read_small_file(fields.rules().folder / file, kMaxDescriptorSetBytes);
     trigger.descriptors = fields.lookup("descriptors").take(std::move(bytes)).value_or("");
   }
