@@ -2,6 +2,9 @@
 //
 // IdentityIssuer is the certificate authority of `skerry dev`. It keeps a directory of certificate files for each
 // service, and renews them after half their lifetime. Services only read files, so they keep working while it cannot.
+//
+// While the authority's files are missing or invalid, it tries again at least every 10 s. Once the certificates have
+// expired, open connections go on and new ones fail.
 #pragma once
 
 #include <chrono>

@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Autoscaler decides how many instances a service needs, and says why. It follows the rules of Knative's pod autoscaler
-// for requests, and KEDA's for consumer lag (docs/build/serverless.md). It is pure: load and time in, a decision out.
+// for requests, and KEDA's for consumer lag. It is pure: load and time in, a decision out.
 //
 //   Autoscaler scaler(policy, now);
 //   ScaleDecision decision = scaler.decide(later, {.concurrency = 120, .is_active = true}, ready_instances);
 //   // {4, "a burst: 120.0 concurrent requests over the last 6s, with a target of 35 per instance"}
+//
+// Requests ask for the mean concurrency over the window, divided by the target of one instance. If a tenth of the
+// window asks for twice the ready instances, that number applies, and only grows until a window has passed without
+// such an excess. Lag asks for its share of the threshold, at most one instance a partition, and the higher number
+// wins. Scaling in removes at most half of the instances at a time. Unlike Knative, it starts nothing before the first
+// request, and delays scaling in by default.
 #pragma once
 
 #include <chrono>

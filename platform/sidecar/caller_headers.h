@@ -2,6 +2,11 @@
 //
 // The program behind a sidecar sees no certificate, only headers. These functions make the headers that describe the
 // caller agree with the certificate that the sidecar has verified.
+//
+// Under mutual TLS, x-skerry-caller is the caller's SPIFFE ID, and x-forwarded-client-cert is removed. Other spellings,
+// such as X_Skerry_Caller, count as the same header. Without mutual TLS, x-skerry-auth-* and x-forwarded-client-cert
+// arrive as they were sent. Trailers with any of these names are always removed, since some servers read them as
+// headers.
 #pragma once
 
 #include <string>

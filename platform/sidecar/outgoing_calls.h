@@ -3,6 +3,10 @@
 // OutgoingCalls makes a program's calls to other services: discovery, balancing, retries and mutual TLS come from the
 // Service's client, and each target gets a concurrency limit and a circuit breaker, which one failing path
 // cannot open for the others.
+//
+// If six of the last eight failures had one method and path, only those calls are rejected. Path segments with a digit
+// count as equal. Three successful probes close a breaker. Breakers, metrics and the spans of gRPC calls end when the
+// response starts, so they miss an error that a stream reports later.
 #pragma once
 
 #include <cstddef>

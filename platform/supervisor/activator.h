@@ -3,6 +3,10 @@
 // Activator stands in for a service that has no ready instance. It is registered under the service's name, so callers
 // in any language find it as they find an instance. A connection to it wakes the service, waits for an instance, and is
 // then relayed byte by byte, which works for HTTP/1.1, HTTP/2, gRPC and TLS alike.
+//
+// Any connection wakes the service, also one for /openapi.json or an active health check, but no scrape. Callers of a
+// read-only registry do not see the activator. While the registry is down, it still wakes a plain command, which then
+// stays awake; a program or a sidecar is not ready until it has registered.
 #pragma once
 
 #include <cstdint>
