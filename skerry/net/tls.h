@@ -11,6 +11,14 @@
 // Every certificate or key option accepts either a file path or PEM text. The defaults are secure: TLS 1.2 or newer,
 // only authenticated ciphers with forward secrecy, and no compression, renegotiation or early data. Clients verify the
 // server's certificate and host name.
+//
+// Each file is reloaded on its own. One that cannot be used is logged and tried again every second, while the previous
+// content stays; an expired certificate never replaces a valid one. A CA file may hold an intermediate CA without its
+// root, and revocation lists (CRLs) as PEM, which apply to new connections whatever their dates and signatures. No
+// session is resumed after the peer's certificate has expired. The log warns daily of a certificate that is not valid,
+// lacks its intermediate, or has less than a quarter of its lifetime and 14 days left.
+//
+// A connection is closed after 64 KiB of TLS replies that the peer does not read, or of messages without data.
 #pragma once
 
 #include <chrono>
@@ -48,6 +56,7 @@ enum class TlsVersion : std::uint8_t { kTls12, kTls13 };
 
 struct TlsServerOptions {
   /// A client gets the first unexpired certificate for the requested name (SNI). The first entry is the default.
+  /// An exact name comes before a wildcard. Of an ECDSA and an RSA certificate, a client gets one that it can verify.
   std::vector<TlsCertificate> certificates;
   /// The CAs that client certificates must come from (mutual TLS). If empty, no client certificate is requested.
   std::string client_ca = {};
