@@ -2,7 +2,7 @@ skerry_library(base
   SRCS check.cc clock.cc encoding.cc error.cc ids.cc json.cc json_mapping.cc json_writer.cc utf8.cc
        internal/quantity.cc internal/rfc3339.cc internal/saved_text.cc json/tape.cc
        internal/constraints.cc internal/type_mapping.cc internal/value_types.cc internal/error_list.cc rules.cc
-       internal/edition.cc internal/edition_table.cc internal/mapping_faults.cc internal/time_zone.cc
+       internal/edition.cc internal/mapping_faults.cc internal/time_zone.cc
        internal/decimal.cc internal/decimal_text.cc time_types.cc
   DEPS fmt::fmt Boost::json
   PRIVATE_DEPS simdjson::simdjson skerry_re2
