@@ -85,7 +85,7 @@ set(tests
   collector_memory_test.py configuration_test.py crash_test.py ctl_test.py dashboard_test.py dashboards_test.py
   database_test.py dev_test.py disk_space_test.py errors_test.py events_crash_test.py events_faults_test.py
   events_test.py explore_scale_test.py explore_test.py faults_test.py first_page_test.py flow_test.py
-  edition_test.py gateway_certificates_test.py pages_test.py last_good_test.py
+  gateway_certificates_test.py pages_test.py last_good_test.py
   gateway_configuration_test.py gateway_memory_test.py gateway_protection_test.py gateway_test.py logs_test.py
   mails_test.py metrics_test.py mtls_test.py notifications_test.py operations_browser_test.py operations_test.py
   outcome_test.py overview_test.py path_test.py postgres_test.py project_file_test.py registry_test.py reports_test.py

@@ -15,6 +15,7 @@ from collections.abc import Sequence
 from typing import Any
 
 import running
+from memory import is_sanitized
 from running import LIMIT_SECONDS, Process, is_alive, process_status, wait_until
 
 sys.path.append(str(running.ROOT / "tests/conformance/tls"))
@@ -37,12 +38,12 @@ class DevTest(unittest.TestCase):
         binaries = running.EndToEnd.binaries.resolve()
         self.skerry = str(binaries / "skerry")
         self.environment = running.clean_environment()
-        self.environment["HELLO"] = str(binaries / "hello")
+        self.hello = binaries / "hello"
 
     def script(self, text: str, name: str = "hello", **entry: Any) -> dict[str, Any]:
         """Writes a shell script and returns the service entry that runs it."""
         draft = self.project / "draft"
-        draft.write_text(f"#!/bin/sh\n{text}\n")
+        draft.write_text(f"#!/bin/sh\nHELLO='{self.hello}'\n{text}\n")
         draft.chmod(0o755)
         draft.rename(self.project / f"{name}.sh")
         return {"name": name, "program": f"{name}.sh", **entry}
@@ -141,8 +142,9 @@ class ProcessGroups(DevTest):
         self.end(self.dev)
         self.logged("^hello-1 .*stopped")
 
-    def test_a_script_that_drops_its_arguments_becomes_ready(self) -> None:
-        self.start(self.script('exec "$HELLO"'))
+    def test_a_program_gets_no_arguments(self) -> None:
+        self.start(self.script(f"echo arguments=$#; {RUN_HELLO}"))
+        self.logged(" arguments=0$")
         self.assert_serves()
 
 
@@ -169,11 +171,13 @@ class Signals(DevTest):
         self.end(self.dev)
         self.assertEqual(self.logged(r"^stopping \((\w+)"), "Terminated")
 
-    def test_a_standalone_server_stops_gracefully_on_sighup(self) -> None:
-        server = self.spawn("env", "--default-signal=HUP", self.skerry, "etcd", "--listen", "127.0.0.1:0")
+    def test_a_standalone_server_without_a_terminal_outlasts_sighup(self) -> None:
+        server = self.spawn("env", "--default-signal=HUP", self.skerry, "etcd", "--listen", "127.0.0.1:0",
+                            start_new_session=True)
         self.logged("^ready")
         server.send_signal(signal.SIGHUP)
-        self.assertEqual(server.wait(LIMIT_SECONDS), 0)
+        self.logged("ignoring SIGHUP")
+        self.assertIsNone(server.poll())
 
     def test_inherited_signal_settings_do_not_affect_supervision(self) -> None:
         self.start(self.script("kill -PIPE $$; exit 3"), launcher=["env", "--ignore-signal=CHLD"],
@@ -348,6 +352,34 @@ class Output(DevTest):
         self.logged(r"^warning: \d+ log lines dropped")
         self.end(dev)
         reader.wait(LIMIT_SECONDS)
+
+    def test_a_stop_does_not_wait_for_a_reader_that_is_stuck(self) -> None:
+        self.write_project(self.script(f"seq 50000; {RUN_HELLO}"))
+        dev = self.spawn(self.skerry, *DEV, stdout=subprocess.PIPE)
+        with dev.stdout:
+            wait_until("startup", self.endpoints_file.exists)
+            self.assert_serves()
+            dev.terminate()
+            self.assertEqual(dev.wait(LIMIT_SECONDS), 0)
+
+
+class FirstStart(running.EndToEnd):
+    @classmethod
+    def setUpClass(cls) -> None:
+        if is_sanitized(running.EndToEnd.binaries / "shop-inventory"):
+            # Storing all products can take over five seconds here, and the instance that waits then rightly warns.
+            seeds = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+            for file in (running.ROOT / "examples/shop/data").glob("*.jsonl"):
+                (seeds / file.name).write_bytes(b"".join(file.read_bytes().splitlines(keepends=True)[:10]))
+            overlay = {"services": [{"name": "inventory", "env": {"SHOP_DATA": str(seeds)}}]}
+            (seeds / "seeds.yaml").write_text(json.dumps(overlay))
+            cls.OPTIONS = ("--overlay", seeds / "seeds.yaml")
+        super().setUpClass()
+
+    def test_the_shop_starts_without_a_warning_and_takes_an_order(self) -> None:
+        self.assertEqual(self.order().status, 201)
+        # The watchdog reports a worker that a busy machine keeps waiting.
+        self.assertEqual([line for line in self.shop.lines if "warn" in line.lower() and "worker" not in line], [])
 
 
 if __name__ == "__main__":

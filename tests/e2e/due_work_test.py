@@ -13,7 +13,7 @@ from standalone import binary
 class DueWork(Project):
     def run_ledger(self, **variables):
         scale = {"idle_timeout": "1s", "window": "1s", "lag": {"topic": "ledger", "interval": "200ms"}}
-        self.save({"name": "ledger", "program": binary("e2e-ledger"), "scale": scale, "env": variables}, edition=2027,
+        self.save({"name": "ledger", "program": binary("e2e-ledger"), "scale": scale, "env": variables},
                   gateway={"routes": [{"path_prefix": "/api", "service": "ledger"}]})
         self.start("run", data=self.folder / "data")
 
@@ -55,7 +55,7 @@ class Clinic(Project):
         scale = {"idle_timeout": "1s", "window": "1s",
                  "lag": {"topic": "visits", "group": "visits.workers", "interval": "200ms"}}
         self.save({"name": "clinic", "program": binary("e2e-clinic"), "scale": scale,
-                   "env": {"CLINIC_QUEUE": "visits"}}, edition=2027,
+                   "env": {"CLINIC_QUEUE": "visits"}},
                   gateway={"routes": [{"path_prefix": "/api", "service": "clinic"}]})
         self.start("run", data=self.folder / "data")
 

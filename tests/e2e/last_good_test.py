@@ -20,7 +20,7 @@ class LastGood(Project):
         self.write("web.env", "MODE=old\nPRICE='${5} $${x}'\n")
 
     def save_web(self, *others, **entry):
-        self.save(app("web", env_file="web.env", **entry), *others, edition=2027)
+        self.save(app("web", env_file="web.env", **entry), *others)
 
     def run_again(self):
         self.assertEqual(self.dev.stop(), 0)
@@ -55,7 +55,7 @@ class LastGood(Project):
     def test_one_save_renames_a_service_and_its_route(self):
         def save(name):
             routes = [{"path_prefix": "/web", "service": name}]
-            self.save(app(name), edition=2027, gateway={"routes": routes})
+            self.save(app(name), gateway={"routes": routes})
 
         save("web")
         self.start("run", data=self.data, SKERRY_ZONE="north")
@@ -116,7 +116,7 @@ class LastGood(Project):
             return [self.variables()[name] for name in ("BANK_KEY", "BANK")]
 
         save("old", "sesame")
-        self.save(app("web", env_file="web.env", env={"BANK": "${URL}/${PLACE}"}), env_file=".env", edition=2027)
+        self.save(app("web", env_file="web.env", env={"BANK": "${URL}/${PLACE}"}), env_file=".env")
         self.start("run", data=self.data)
         save("typo", "sesame2")
         self.assertEqual(seen(), ["sesame", "https://shop:sesame@bank.test/old"])
@@ -130,16 +130,11 @@ class LastGood(Project):
         self.assertEqual(ended.returncode, 2, ended.stderr)
         return ended.stderr
 
-    def test_it_stands_in_neither_for_another_overlay_nor_without_the_edition(self):
+    def test_it_does_not_stand_in_for_another_overlay(self):
         self.save_web()
         self.start("run", data=self.data)
         self.assertEqual(self.dev.stop(), 0)
         self.assertIn("The last good version cannot serve instead", self.refusal("--overlay", "staging"))
-        self.save(app("web"), edition="none")
-        self.start("run", data=self.data)
-        self.assertEqual(self.dev.stop(), 0)
-        self.save(app("web", instanses=2), edition="none")
-        self.assertNotIn("last good", self.refusal())
 
 
 if __name__ == "__main__":

@@ -44,9 +44,10 @@ class LogsTest(Standalone):
         program.chmod(0o755)
         path = self.folder / "skerry.yaml"
         routes = [{"path_prefix": "/name", "service": "lazy"}]
-        path.write_text(json.dumps({"platform": platform, "gateway": {"routes": routes}, "services": services}))
         variables = {"LAZY": binary("e2e-lazy"), "GO": str(self.folder / "go")}
-        return self.enterContext(Running(path, running.EndToEnd.binaries, environment=variables))
+        services = [service | {"env": variables | service.get("env", {})} for service in services]
+        path.write_text(json.dumps({"platform": platform, "gateway": {"routes": routes}, "services": services}))
+        return self.enterContext(Running(path, running.EndToEnd.binaries))
 
     def ctl(self, *words: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([binary("skerry"), "ctl", "logs", *words], capture_output=True, text=True, check=False,

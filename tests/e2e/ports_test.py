@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Under `skerry run` in edition 2027, a change needs a credential, which the system's own parts have."""
+"""Under `skerry run`, a change needs a credential, which the system's own parts have."""
 
 import contextlib
 import json
@@ -43,8 +43,8 @@ def listening_ports(root):
 
 
 class Ports(Project):
-    def launch(self, command="run", data="data", edition="2027", **environment):
-        self.start(command, data=self.folder / data, SKERRY_EDITION=edition, **environment)
+    def launch(self, command="run", data="data", **environment):
+        self.start(command, data=self.folder / data, **environment)
 
     def token(self):
         return (self.dev.data / "service-token").read_text().strip()
@@ -149,10 +149,9 @@ class Ports(Project):
             self.assertEqual((self.registry_is_open(), self.broker_is_open()), (is_open, is_open))
             self.check_the_system_works()
 
-    def test_open_ports_are_reported_and_stored_users_keep_their_permissions(self):
+    def test_ports_can_be_left_open_and_stored_users_keep_their_permissions(self):
         self.save()
-        self.launch(edition="none", SKERRY_ETCD_USER="root:secret")
-        self.assertIn(OPEN, self.dev.output())
+        self.launch(SKERRY_SERVICE_TOKEN="none", SKERRY_ETCD_USER="root:secret")
         self.assertEqual((self.registry_is_open(), self.broker_is_open()), (True, True))
         for words in ("user add root:secret", "user add guest:guest", "auth enable"):
             etcdctl(self.dev.endpoints["etcd"], *words.split())

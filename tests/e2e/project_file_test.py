@@ -14,7 +14,7 @@ import textwrap
 import unittest
 
 from gateway_test import project, self_signed
-from running import LIMIT_SECONDS, EndToEnd, Process, main, request, wait_until
+from running import LIMIT_SECONDS, EndToEnd, Process, clean_environment, main, request, wait_until
 
 
 class ProjectFiles(unittest.TestCase):
@@ -38,8 +38,8 @@ services:
       LOGIN: me:${PASSWORD}
       FROM_FILE: ${file:FOLDER/secret}
       LITERAL: $${PASSWORD} $$ $PASSWORD
-    config: {<<: *shared, template: "Dear ${customer}", password: "${PASSWORD}"}
-  - {name: patterns, program: e2e-patterns, env: [A=b=c, PASSWORD]}
+    config: {<<: *shared, template: "Dear $${customer}", password: "${PASSWORD}"}
+  - {name: lazy, program: e2e-lazy, env: [A=b=c, PASSWORD]}
 """.replace("FOLDER", self.folder).replace("\n", "\r").encode("utf-16")
         password = "a: '${HOME} #"
         with project(text, {"PASSWORD": password}) as running:
@@ -53,18 +53,17 @@ services:
                              ["1.10", "file:x.db", "me:" + password, "pässword", "${PASSWORD} $$ $PASSWORD"])
             self.assertEqual(json.loads(got["SKERRY_SERVICE_CONFIG"]),
                              {"limit": 5, "template": "Dear ${customer}", "password": password})
-            self.assertEqual([environment("patterns")[name] for name in ("A", "PASSWORD")], ["b=c", password])
+            self.assertEqual([environment("lazy")[name] for name in ("A", "PASSWORD")], ["b=c", password])
             self.assertEqual([got[name] for name in ("SKERRY_DATABASE", "SKERRY_REDIS", "SKERRY_AMQP")],
                              [f"postgres://u:{password}@127.0.0.1/a", "rediss://127.0.0.1", "none"])
-            self.assertEqual(environment("patterns")["SKERRY_AMQP"], "amqp://127.0.0.1")
-            self.assertIn("customer is not set", running.output())
+            self.assertEqual(environment("lazy")["SKERRY_AMQP"], "amqp://127.0.0.1")
             self.assertNotIn(password, running.output())
 
-    def test_a_service_warns_about_patterns_of_other_frameworks(self) -> None:
-        with project("services: [{name: patterns, program: e2e-patterns}]") as running:
-            pass
-        warnings = [line for line in running.lines if "only matches literally" in line]
-        self.assertEqual(["/odd" in line for line in warnings], [True] * 8, running.output())
+    def test_a_service_refuses_patterns_of_other_frameworks(self) -> None:
+        done = subprocess.run([EndToEnd.binaries / "e2e-patterns", "--etcd", "none", "--otlp", "none"], text=True,
+                              env=clean_environment(), capture_output=True, timeout=LIMIT_SECONDS, check=False)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn("/odd/:id", done.stdout + done.stderr)
 
     def test_a_gateway_alone_uses_the_files_registry_and_needs_no_service_secrets(self) -> None:
         with project("services: [{name: hello, program: hello}]") as running:
@@ -263,7 +262,7 @@ class Check(unittest.TestCase):
                 self.assertEqual((done.returncode, done.stdout), (2, ""))
                 self.assertIn(problem, done.stderr)
 
-    def test_deploy_warns_of_a_protection_without_a_value(self) -> None:
+    def test_deploy_refuses_a_protection_without_a_value(self) -> None:
         text = """
             gateway: {routes: [{path: /, hosts: ['${SITE}'], service: a, auth: @}]}
             services: [{name: a, command: a, env: {A: '${UNSET}'}, config: {a: '${UNSET}'}}]
@@ -296,21 +295,21 @@ class Check(unittest.TestCase):
             self.assert_refused_keys(done, "etcd registry otlp")
         for keys in ("etcd: none, registry: 'kubernetes://', otlp: ''",
                      "etcd: ['a.invalid:1', 'b.invalid:1'], registry: 'consul://a.invalid', otlp: 'http://a.invalid'"):
-            done = self.skerry(f"edition: 2027\nplatform: {{{keys}}}", "check")
+            done = self.skerry(f"platform: {{{keys}}}", "check")
             self.assertEqual((done.returncode, done.stderr), (0, ""))
 
-    def test_likely_slips_get_a_warning_or_advice(self) -> None:
+    def test_likely_slips_are_explained(self) -> None:
         policy = "platform: {mtls: true}\npolicies: [{from: '*', to: '*', @}]"
         for text, status, expected in (
-                ("platform:\n  mtls:\n", 0, "platform.mtls: the key has no value, so mutual TLS is off"),
-                (policy.replace("@", "methods: []"), 0, "every method is allowed"),
-                (policy.replace("@", "path_prefix: ''"), 0, "every path is allowed"),
+                ("platform:\n  mtls:\n", 2, "platform.mtls: the key has no value, so mutual TLS is off"),
+                (policy.replace("@", "methods: []"), 2, "every method is allowed"),
+                (policy.replace("@", "path_prefix: ''"), 2, "every path is allowed"),
                 ("services: [{name: a, command: a, port: 80}, {name: b, command: b, port: 80}]", 0,
                  "services[1].port: a has the same port"),
                 ("services: [{name: a, command: a, port: 80}, {name: b, command: b, sidecar: {api_port: 80}}]", 0,
                  "services[1].sidecar.api_port: a has the same port"),
                 ("telemetry:\n  metrics:\n    quota: 1e9\n    retention:\n", 0, "retention: the key has no value"),
-                (policy.replace("@", "path_prefix: '/${UNSET}'"), 0, "UNSET is not set"),
+                (policy.replace("@", "path_prefix: '/${UNSET}'"), 2, "UNSET is not set"),
                 ("gateway: {routes: [{path: /a, redirect: /b?c=d}]}", 2, "a value with ?, which needs quotes"),
                 ("x-a: {path: '/u/{id}'}\nx-b:\n   c: 1\n  d: 2", 2, "end of map not found\n"),
                 ("gateway:\nroutes: []", 2, "indent it under gateway"),
@@ -320,6 +319,19 @@ class Check(unittest.TestCase):
                 done = self.skerry(text, "check")
                 self.assertEqual(done.returncode, status, done.stderr)
                 self.assertIn(expected, done.stderr)
+
+    def test_only_the_edition_2027_is_accepted_and_pods_are_told_it(self) -> None:
+        services = "services: [{name: a, program: a}]"
+        for text in (services, "edition: 2027\n" + services):
+            self.assertEqual(self.skerry(text, "check").stderr, "")
+            self.assertRegex(self.skerry(text, *self.DEPLOY).stdout, r"SKERRY_EDITION\W+(value\W+)?2027")
+        self.assert_mistakes(self.skerry("edition: none", "check"), "1:1: edition: ")
+        self.assertNotEqual(self.skerry(services, *self.DEPLOY, "--env", "SKERRY_EDITION=none").returncode, 0)
+        for program, *words in (("skerry", "schema"), ("hello", "--etcd", "none", "--otlp", "none")):
+            done = subprocess.run([EndToEnd.binaries / program, *words], text=True, capture_output=True, check=False,
+                                  env=clean_environment() | {"SKERRY_EDITION": "none"}, timeout=LIMIT_SECONDS)
+            self.assertEqual(done.returncode, 2, done.stderr)
+            self.assertIn("SKERRY_EDITION", done.stderr)
 
     def test_a_file_with_warnings_is_valid_and_nothing_is_written(self) -> None:
         done = self.skerry("gateway: {access_log: {path: a.log}}\nservices: [{name: a, command: a, env: {PORT: 1}}]",

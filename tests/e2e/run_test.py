@@ -94,6 +94,56 @@ class Production(Project):
         self.assertEqual(self.dev.stop(), 0)
 
 
+class SafeDefaults(Project):
+    def test_a_service_gets_only_the_secrets_that_it_names(self):
+        self.save(app("web"), app("extra", env=["BANK_KEY"], sidecar=True),
+                  script("shell", 'printf %s "$MAIL_KEY" >key', once=True))
+        self.start("run", BANK_KEY="bank", MAIL_KEY="mail", TZ="UTC")
+        for name, bank in (("web", None), ("extra", "bank")):
+            got = self.variables(name)
+            self.assertEqual([got.get(one) for one in ("BANK_KEY", "MAIL_KEY", "TZ")], [bank, None, "UTC"], name)
+        self.assertEqual((self.folder / "key").read_text(), "mail")
+
+    def test_a_command_that_listens_on_all_addresses_is_refused_unless_the_project_says_so(self):
+        everywhere = {"BIND": "0.0.0.0"}
+        self.save(app("web", env=everywhere), app("moody", env=everywhere, sidecar=True),
+                  app("extra", env={"HOST": "0.0.0.0"}), app("hello"))
+        self.start("run")
+        for name in ("web", "moody"):
+            self.assertIn("listens on all addresses", json.dumps(self.wait_for(name, state="crash_loop")["exits"][0]))
+            self.assertEqual(self.dev.request("GET", f"/{name}").status, 503)
+        self.assertEqual([self.variables(name)["HOST"] for name in ("extra", "hello")], ["0.0.0.0", "127.0.0.1"])
+
+    def test_development_warns_of_such_a_command(self):
+        self.save(app("web", env={"BIND": "0.0.0.0"}))
+        self.start("dev")
+        self.assertRegex(self.dev.output(), "web-1 +warning: it listens on all addresses")
+        self.assertEqual(self.dev.request("GET", "/web").status, 200)
+
+    def test_clients_cannot_post_where_events_arrive(self):
+        routes = [{"path_prefix": "/web", "service": "web"}, {"path_prefix": "/extra", "service": "extra"},
+                  {"path": "/publish", "publish": {"topic": "paid", "type": "Paid"}}]
+        self.save(app("web", sidecar={"subscribe": "paid=/web/events"}), app("extra"), gateway={"routes": routes},
+                  triggers=[{"name": "paid", "topic": "paid", "service": "extra", "path": "/extra/events"}])
+        self.start("run", "--output", "text")
+        self.assertEqual(self.dev.request("POST", "/publish", "real").status, 202)
+        for name in ("web", "extra"):
+            self.dev.process.wait_for(f"{name}-1 +got real")
+            for path in ("events", "events/", "Events?a=1"):
+                self.assertEqual(self.dev.request("POST", f"/{name}/{path}", "forged").status, 404, (name, path))
+            self.assertEqual(self.dev.request("POST", f"/{name}/orders", "other").status, 204)
+        self.assertNotIn("got forged", self.dev.output())
+
+    def test_production_outlasts_a_failure_of_all_services(self):
+        crash = self.flag("web.crash")
+        self.save(app("web"))
+        self.start("run")
+        self.wait_for_problem("web", "web is in a crash loop")
+        crash.unlink()
+        self.wait_for("web", ready=1)
+        self.assertEqual(self.dev.request("GET", "/web").status, 200)
+
+
 class Changes(Project):
     def test_a_running_command_finishes_before_its_new_version_starts(self):
         def save(version, *others):
@@ -114,9 +164,7 @@ class Changes(Project):
         wait_until("nothing misses the removed service",
                    lambda: self.api("/api/overview")["summary"].endswith(" healthy"))
         save(3, {"name": "new", "program": "absent"})
-        self.wait_for_cause("project/refused", "skerry cannot start again")
-        self.save(edition=2027)
-        self.assertRegex(self.ctl("apply", code=1), "(?s)to 2027; restart skerry(?!.*cannot start again)")
+        self.wait_for_cause("project/refused", '"absent" was not found')
 
     def test_dev_only_reports_a_change_and_a_failed_migration_holds_it_back(self):
         def save(migration, mode, **entry):
@@ -192,6 +240,54 @@ class Changes(Project):
         self.assertEqual((self.runs("builds"), self.pids("other")), (2, {other}))
 
 
+class WholeSaves(Project):
+    def save_version(self, text, *services, keys=None, **sections):
+        gateway = {"routes": [{"path": "/", "respond": {"body": text}}]} | (keys or {})
+        self.save(*services, gateway=gateway, **sections)
+
+    def test_in_development_routes_apply_at_once_unless_a_service_changes_too(self):
+        idle = script("idle", "sleep 600")
+        self.save_version("one", idle)
+        self.start("dev")
+        self.save_version("two", idle)
+        wait_until("the route", lambda: self.dev.request("GET", "/").body == b"two")
+        self.save_version("three", idle, script("extra", "sleep 600"))
+        self.wait_for_cause("project/pending", "reload the gateway")
+        self.assertEqual(self.dev.request("GET", "/").body, b"two")
+
+    def test_a_save_applies_whole_or_not_at_all(self):
+        idle, extra = script("idle", "sleep 600"), script("extra", "sleep 600")
+        policies = [{"from": "gateway", "to": "idle", "methods": ["GET"]}]
+        whole = {"platform": {"mtls": True}, "policies": policies}
+        self.save_version("one", idle, **whole)
+        self.start("run", "--apply", "manual")
+        for added, sections, cause in (
+                (extra | {"instanses": 2}, whole, "instanses"),
+                (extra, whole | {"keys": {"max_body_bytes": 5}}, "max_body_bytes changed; restart"),
+                (extra, {"platform": {"mtls": True}}, "the policies are missing"),
+                (extra, whole | {"policies": [{"from": "gateway", "to": "extra"}]}, "idle has lost its last policy"),
+                (extra, whole | {"policies": [{"from": "gateway", "to": "idle"}]}, "has lost a condition")):
+            self.save_version("two", idle, added, **sections)
+            self.assertIn(cause, self.ctl("apply", code=1))
+            self.assertEqual(self.dev.request("GET", "/").body, b"one")
+        self.save_version("two", idle, extra, **whole)
+        self.wait_for_cause("project/pending", "reload the gateway")
+        self.assertEqual(self.dev.request("GET", "/").body, b"one")
+        self.assertNotIn("extra", self.ctl("ps"))
+        self.ctl("apply")
+        self.assertEqual(self.dev.request("GET", "/").body, b"two")
+        self.assertIn("extra", self.ctl("ps"))
+
+    def test_a_saved_route_waits_until_the_services_can_follow(self):
+        self.save_version("one")
+        self.start("run")
+        self.save_version("two", script("late", "sleep 600", working_directory="late"))
+        self.wait_for_cause("project/refused", "not a directory")
+        self.assertEqual(self.dev.request("GET", "/").body, b"one")
+        self.save_version("two")
+        wait_until("the route has changed", lambda: self.dev.request("GET", "/").body == b"two")
+
+
 class Lifetimes(Project):
     def test_dependents_wait_for_success_and_policies_end_restarts(self):
         migration = "echo >>migrated; test -e fixed || exit 4; while test -e slow; do sleep 0.02; done"
@@ -244,6 +340,7 @@ class Environments(Project):
         self.assertEqual((self.folder / "odd").read_text(), odd)
         self.assertNotIn("mock", self.ctl("ps"))
         self.write(".env", "AT=/two\n")
+        self.ctl("apply")
         wait_until("the gateway follows the variable", lambda: self.dev.request("GET", "/two").status == 200)
         self.write("skerry.live.yaml", overlay.replace("${AT}", "/three"))
         wait_until("the gateway follows the overlay", lambda: self.dev.request("GET", "/three").status == 200)

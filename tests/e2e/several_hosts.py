@@ -60,7 +60,6 @@ class SeveralHosts(Standalone):
         broker = self.server("kafka", "--data", "kafka")
         self.receiver = self.enterContext(MockReceiver())
         self.project = {
-            "edition": 2027,
             "platform": {"etcd": self.etcd.url, "kafka": broker.url.removeprefix("http://")},
             "telemetry": {"alerts": {
                 "receivers": [{"name": "team", "webhook_configs": [{"url": self.receiver.url + "/hook"}]}],

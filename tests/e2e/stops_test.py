@@ -166,7 +166,7 @@ class LongStart(Stops):
                 {"name": "hushed", "command": "exec sleep 600", "sidecar": True,
                  "env": {"SKERRY_SIDECAR_START_TIMEOUT": "500ms"}},
                 {"name": "silent", "command": "exec sleep 600", "unresponsive_timeout": "2s"}]
-    ENVIRONMENT = {"SKERRY_DEV_START_TIMEOUT": "1", "SKERRY_EDITION": "2027"}
+    ENVIRONMENT = {"SKERRY_DEV_START_TIMEOUT": "1"}
     UNTIL = "running without"
 
     def test_a_migration_is_no_hang_and_a_silent_start_gets_more_time(self) -> None:
@@ -251,7 +251,8 @@ class OwnProject(Standalone):
         token, properties = self.folder / "token", self.folder / "kafka.properties"
         token.write_text("old")
         properties.write_text("client.id=old")
-        dev = self.run_dev(app("single", env={"TOKEN": "${file:token}"}), options=("--kafka-config", str(properties)))
+        dev = self.run_dev(app("single", env={"TOKEN": "${file:token}"}, restart_on_secret_change=False),
+                           options=("--kafka-config", str(properties)))
 
         def variables_after_restart() -> str:
             dev.request("POST", "/api/project/services/single/restart", {}, to="dashboard")
@@ -276,7 +277,7 @@ class OwnProject(Standalone):
     def test_the_supervisor_answers_while_a_restart_waits_for_the_file_of_a_secret(self) -> None:
         token = self.folder / "token"
         token.write_text("old")
-        dev = self.run_dev(app("single", env={"TOKEN": "${file:token}"}))
+        dev = self.run_dev(app("single", env={"TOKEN": "${file:token}"}, restart_on_secret_change=False))
         path = "/api/project/services/single"
         os.mkfifo(self.folder / "pipe")
         (self.folder / "pipe").replace(token)
@@ -288,14 +289,14 @@ class OwnProject(Standalone):
                 pipe.write("new")
             self.assertEqual(restart.result().status, 200)
 
-    def test_a_service_follows_the_file_of_its_secret_if_told_to(self) -> None:
+    def test_a_service_follows_the_file_of_its_secret_unless_told_not_to(self) -> None:
         token, hold = self.folder / "token", self.folder / "follows.hold"
         token.write_text("old")
         hold.touch()
         env = {"TOKEN": "${file:token}"}
         etcd = self.server("etcd")
-        dev = self.run_dev(app("stays", env=env), app("other", restart_on_secret_change=True),
-                           app("follows", env=env, restart_on_secret_change=True), options=("--etcd", etcd.url))
+        dev = self.run_dev(app("stays", env=env, restart_on_secret_change=False), app("other"),
+                           app("follows", env=env), options=("--etcd", etcd.url))
 
         def pids() -> list[int]:
             return [dev.request("GET", f"/{name}/a").json["pid"] for name in ("stays", "other", "follows")]

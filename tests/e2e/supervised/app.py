@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A service in another language, for the tests of the supervisor. It listens on PORT and exits at once on SIGTERM.
+"""A service in another language, for the tests of the supervisor. It listens on PORT, at the address in BIND or else
+in HOST, and exits at once on SIGTERM.
 
 Files in its working directory, named after the service, change what it does: with NAME.crash it exits at its start,
 with NAME.crash-once it does so once, with NAME.hang it does not listen, with NAME.sick /health fails, and with
@@ -62,7 +63,7 @@ def main() -> None:
         sys.exit(3)
     wait_while("hang")
     http.server.ThreadingHTTPServer.request_queue_size = 128
-    address = os.environ.get("SKERRY_HOST_ADDRESS", "127.0.0.1")
+    address = os.environ.get("BIND") or os.environ.get("HOST", "127.0.0.1")
     server = http.server.ThreadingHTTPServer((address, int(os.environ["PORT"])), Handler)
     if os.environ.get("MODE") == "typo":
         server.get_request()
