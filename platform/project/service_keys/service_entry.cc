@@ -121,6 +121,23 @@ void declare_slots(Fields& fields, ServiceEntry& service) {
   }
 }
 
+void declare_watching(Fields& fields, ServiceEntry& service) {
+  add_verbatim(fields, "build", service.build,
+               "A shell command that `skerry dev --watch` runs. It runs in the file's directory, at the start and "
+               "after each change. If it fails, the old processes keep serving.");
+  add_verbatim(fields, "watch", service.watch,
+               "The paths whose changes run `build`, or else restart the service. Defaults to the file's directory.");
+  add_verbatim(
+      fields, "watch_files", service.watch_files,
+      "Patterns for the files that count, such as `*.go`. Defaults to C++ sources with `build`, and to all without.");
+  add_verbatim(fields, "watch_ignore", service.watch_ignore,
+               "Patterns for the files and directories that do not count. One with a slash matches the path from the "
+               "file's directory, and any other a name.");
+  if (!service.watch_ignore.empty() && service.build.empty() && service.watch.empty() && service.watch_files.empty()) {
+    fields.refuse("watch_ignore", "nothing is watched; add `watch`");
+  }
+}
+
 void check_launch(Fields& fields, const ServiceEntry& service) {
   if (service.program.empty() == service.command.empty()) {
     return fields.refuse("program", "expected either a program, which uses the Skerry library, or a command");
@@ -257,20 +274,7 @@ void ServiceEntry::declare(Fields& fields) {
              "The most connections of each instance to PostgreSQL or MySQL. Defaults to 10.");
   if (database_connections == 0) fields.refuse("database_connections", "expected at least 1");
   fields.add("release_of", release_of, "An earlier service whose data this one shares.");
-  add_verbatim(fields, "build", build,
-               "A shell command that `skerry dev --watch` runs. It runs in the file's directory, at the start and "
-               "after each change. If it fails, the old processes keep serving.");
-  add_verbatim(fields, "watch", watch,
-               "The paths whose changes run `build`, or else restart the service. Defaults to the file's directory.");
-  add_verbatim(
-      fields, "watch_files", watch_files,
-      "Patterns for the files that count, such as `*.go`. Defaults to C++ sources with `build`, and to all without.");
-  add_verbatim(fields, "watch_ignore", watch_ignore,
-               "Patterns for the files and directories that do not count. One with a slash matches the path from the "
-               "file's directory, and any other a name.");
-  if (!watch_ignore.empty() && build.empty() && watch.empty() && watch_files.empty()) {
-    fields.refuse("watch_ignore", "nothing is watched; add `watch`");
-  }
+  declare_watching(fields, *this);
   declare_traits(fields, *this);
   fields.add("working_directory", working_directory,
              "Where the processes run, relative to the project file. Defaults to the file's directory for a `command`, "
