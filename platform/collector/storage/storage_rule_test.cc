@@ -240,7 +240,7 @@ TEST_F(StorageRuleTest, stops_evicting_while_others_hold_the_freed_space) {
 
 TEST_F(StorageRuleTest, goes_on_evicting_if_it_gets_a_part_of_the_space) {
   StorageRule rule(limits_);
-  ListedService& order = add("order", 12);
+  ListedService& order = add("order", 24);
   for (int write = 0; write < 20; ++write) {
     ASSERT_TRUE(rule.make_room_after({Code::kResourceExhausted}, all_)) << write;
     if (write % 2 == 1) order.files.push_back(kRuleNow);
