@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Where a system keeps its service token, and how clients log in with it (docs/operate/one-server.md#credentials).
+// Where a system keeps its service token, and how clients log in with it (docs/operate/security.md).
 #pragma once
 
 #include <filesystem>

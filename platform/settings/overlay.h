@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Merges an overlay into a project file, by the rules in docs/operate/dev.md. Pure.
+// Merges an overlay into a project file, by the rules in docs/reference/project-file.md. Pure.
 #pragma once
 
 #include <boost/json/value.hpp>

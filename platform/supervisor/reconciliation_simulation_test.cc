@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Checks the guarantees of docs/operate/dev.md while instances crash, and the service is restarted, scaled and stopped.
+// Checks the guarantees of docs/reference/supervision.md while instances crash, and the service is restarted, scaled
+// and stopped.
 #include <gtest/gtest.h>
 
 #include <algorithm>

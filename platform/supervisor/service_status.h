@@ -15,7 +15,7 @@
 
 namespace skerry::platform {
 
-/// The state of an instance or a service, worst first. docs/operate/dev.md explains each.
+/// The state of an instance or a service, worst first. docs/reference/supervision.md explains each.
 enum class RunState : std::uint8_t {
   kCrashLoop,
   kStuck,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The service token is the secret that the parts of one system share (docs/operate/one-server.md#credentials).
+// The service token is the secret that the parts of one system share (docs/operate/security.md).
 #pragma once
 
 #include <optional>

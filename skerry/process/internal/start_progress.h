@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A program that has work to do before it listens, such as a migration, has no port to answer probes on. It shows that
-// it is alive by printing lines with a mark (docs/operate/dev.md#services-that-hang).
+// it is alive by printing lines with a mark (docs/reference/supervision.md).
 #pragma once
 
 #include <chrono>
