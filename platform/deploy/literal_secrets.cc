@@ -20,7 +20,7 @@ Result<> refuse_secrets_in(const Plan& plan, const json::value& value, const std
   if (name == "env") {
     for (const auto& [variable, text] : pairs_of(value)) {
       if (checked && variable != name)
-        checked = refuse_secrets_in(plan, json::value(text), place + "." + variable, variable);
+        checked = refuse_secrets_in(plan, json::value(text), fmt::format("{}.{}", place, variable), variable);
     }
   } else if (value.is_object()) {
     for (const auto& member : value.get_object()) {
