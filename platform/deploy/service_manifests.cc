@@ -65,6 +65,19 @@ std::string verbatim_word(std::string_view word) {
   return escaped;
 }
 
+// A sidecar chooses its program's port itself.
+std::string translate_word(const ServiceEntry& service, std::string_view written, Pod& pod) {
+  std::string word;
+  std::size_t done = 0;
+  for (auto found = find_reference(written); found; found = find_reference(written, found->end)) {
+    if (written.substr(found->begin, found->end - found->begin) != kPortReference) continue;
+    word += pod.translate(written.substr(done, found->begin - done));
+    word += service.sidecar ? verbatim_word(kPortReference) : std::to_string(port_of(service));
+    done = found->end;
+  }
+  return word + pod.translate(written.substr(done));
+}
+
 // The shell expands the variables of a command line, and the sidecar those of its options.
 void set_command(Plan& plan, const ServiceEntry& service, Pod& pod) {
   json::array words;
@@ -80,15 +93,9 @@ void set_command(Plan& plan, const ServiceEntry& service, Pod& pod) {
   }
   const std::string pointer = plan.pointer_to(service) + "/command";
   for (std::size_t i = 0; i < service.command.size(); ++i) {
-    std::string word = service.command[i];
-    const std::size_t port = word.find(kPortReference);
-    if (!plan.at(pointer).is_array() || (port != std::string::npos && service.sidecar)) {
-      words.emplace_back(verbatim_word(word));
-    } else if (port != std::string::npos) {
-      words.emplace_back(word.replace(port, kPortReference.size(), std::to_string(port_of(service))));
-    } else {
-      words.emplace_back(pod.translate(plan.text_at(fmt::format("{}/{}", pointer, i))));
-    }
+    words.emplace_back(plan.at(pointer).is_array()
+                           ? translate_word(service, plan.text_at(fmt::format("{}/{}", pointer, i)), pod)
+                           : verbatim_word(service.command[i]));
   }
   pod.add(from_pattern("{command: $0}", words));
   // Knative and the sidecar set the variable themselves.
