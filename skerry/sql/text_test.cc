@@ -50,6 +50,15 @@ TEST(PostgresUrl, is_split_into_hosts) {
   EXPECT_FALSE(hosts[2].needs_lookup);
 }
 
+TEST(PostgresUrl, with_the_systems_roots_always_verifies_the_server) {
+  for (const std::string mode : {"", "verify-full", "verify-ca", "require", "prefer", "allow", "disable"}) {
+    const auto hosts = parse_hosts("postgres://a/b?sslrootcert=system" + (mode.empty() ? "" : "&sslmode=" + mode));
+    ASSERT_EQ(hosts.has_value(), mode.empty() || mode == "verify-full") << mode;
+    if (!hosts) continue;
+    EXPECT_EQ(hosts->front().keywords.at("sslmode"), "verify-full");
+  }
+}
+
 TEST(PostgresUrl, is_not_quoted_in_errors) {
   for (const char* url :
        {"postgres://u:secret%zz@a", "postgres://u:x@secret@a", "postgres://u:secret/x@a", "postgres://u:secret@a?x=1",

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/hosts.h"
 
+#include <openssl/x509.h>
+
 #include <algorithm>
+#include <cstdlib>
+#include <filesystem>
 #include <memory>
 
 #include "skerry/base/internal/number.h"
+#include "skerry/net/internal/system_trust.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/libpq.h"
 
@@ -12,6 +17,7 @@ namespace skerry::sql::internal::postgres {
 namespace {
 
 constexpr std::uint16_t kDefaultPort = 5432;
+constexpr const char* kDebianCaFile = "/etc/ssl/certs/ca-certificates.crt";
 
 using ParsedUrl = std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)>;
 
@@ -62,6 +68,27 @@ Error why_malformed(std::string_view url) {
   return malformed_url();
 }
 
+// Empty if the system has only a folder of certificates.
+std::string system_ca_file() {
+  if (const char* named = ::secure_getenv(X509_get_default_cert_file_env())) return named;
+  std::error_code error;
+  if (std::filesystem::exists(X509_get_default_cert_file(), error)) return X509_get_default_cert_file();
+  return std::filesystem::exists(kDebianCaFile, error) ? kDebianCaFile : net::internal::fallback_ca_file();
+}
+
+// Before version 16, libpq takes sslrootcert=system for the name of a missing file, and goes on without TLS.
+Result<> apply_system_roots(Keywords& keywords) {
+  const auto given = keywords.find("sslrootcert");
+  const char* roots = given != keywords.end() ? given->second.c_str() : ::secure_getenv("PGSSLROOTCERT");
+  if (roots == nullptr || std::string_view(roots) != "system") return {};
+  if (keywords.try_emplace("sslmode", "verify-full").first->second != "verify-full") {
+    return fail(Error::invalid_argument(
+        "sslrootcert=system needs sslmode=verify-full, because anybody can get a certificate from those authorities"));
+  }
+  if (std::string file = system_ca_file(); !file.empty()) keywords["sslrootcert"] = std::move(file);
+  return {};
+}
+
 }  // namespace
 
 Result<std::vector<Host>> parse_hosts(const std::string& url) {
@@ -76,6 +103,7 @@ Result<std::vector<Host>> parse_hosts(const std::string& url) {
     if (option->val != nullptr) keywords[option->keyword] = option->val;
   }
   keywords["client_encoding"] = "UTF8";
+  if (Result<> applied = apply_system_roots(keywords); !applied) return fail(std::move(applied));
 
   auto names = split_at(',', keywords["host"]);
   auto addresses = split_at(',', keywords["hostaddr"]);
