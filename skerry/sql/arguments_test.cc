@@ -94,6 +94,26 @@ TEST_F(ArgumentsTest, a_numeric_column_refuses_a_decimal_that_it_would_round) {
   }));
 }
 
+TEST_F(ArgumentsTest, a_sum_of_decimals_is_exact_or_refused) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.execute("create table prices (price text)");
+    const auto amounts = std::to_array<Decimal>(
+        {{"0.10"}, {"0.20"}, {"19.90"}, {"-5"}, {"10000000000000000.01"}, {"123456789012345.67"}});
+    int refused = 0;
+    for (const Decimal& a : amounts) {
+      for (const Decimal& b : amounts) {
+        co_await db.execute("delete from prices");
+        co_await db.execute("insert into prices values (?), (?)", a, b);
+        const Result<Decimal> sum = co_await db.exactly_one<Decimal>("select sum(price) from prices").result();
+        EXPECT_TRUE(sum ? *sum == a + b : sum.error().message().contains("rounded")) << a.text << " + " << b.text;
+        refused += sum ? 0 : 1;
+      }
+    }
+    EXPECT_LT(refused, 30);
+    co_await expect_equal(db.one<Decimal>("select round(0.1 + 0.2, 2)"), Decimal{"0.30"});
+  }));
+}
+
 TEST_F(ArgumentsTest, an_integer_column_refuses_an_unsigned_number_that_it_would_round) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.execute("create table hashes (n integer)");

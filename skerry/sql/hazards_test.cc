@@ -171,6 +171,22 @@ TEST_F(HazardsTest, a_decimal_that_is_ordered_as_text) {
   }
 }
 
+TEST_F(HazardsTest, arithmetic_with_a_decimal) {
+  for (const char* statement :
+       {"update s set tx = tx {} ?", "update s set p = ? {} p", "select d {} ? from s", "select 1 {} ?",
+        "select 1 from s where p {} ? >= 0", "insert into s (tx) values (round(2 {} coalesce(?, 0), 2))",
+        "select p {} cast(? as numeric) from s"}) {
+    for (const char operation : {'+', '-', '*', '/', '%'}) {
+      const std::string sql = fmt::format(fmt::runtime(statement), operation);
+      SCOPED_TRACE(sql);
+      expect_hazard("integer cents", [&sql](Database& db) -> Task<> {
+        co_await db.execute(kSessionsSchema);
+        co_await db.query(sql, Decimal{"0.20"});
+      });
+    }
+  }
+}
+
 TEST_F(HazardsTest, durations_and_decimals_whose_meaning_is_known) {
   expect_harmless([](Database& db) -> Task<> {
     const std::chrono::milliseconds span(3000);
@@ -178,17 +194,16 @@ TEST_F(HazardsTest, durations_and_decimals_whose_meaning_is_known) {
     co_await db.execute(kSessionsSchema);
     co_await db.execute("insert or replace into s (ms, p, tx, d) values (?1, ?2, ?2, ?2)", span, Decimal{"19.90"});
     co_await db.execute("update s set ms = max(0, ms + 2 * ?1) - ?1 where ?1 is null or ms in (?1)", span);
-    co_await db.execute("update s set p = p - ?1 where p - ?1 >= 0 and p >= ?1", five);
+    co_await db.execute("update s set p = p - ? where p >= ?", five.to_double(), five);
     for (const std::string test :
          {"ms - ? = 3000", "sum(ms) > ?", "unixepoch(at) - ? = unixepoch(at) - 3", "ms is not ?",
           "ms / cast(? as integer) = 2", "sum(ms) filter (where true) over () > ?",
           "time('00:00', '+' || ? || ' seconds') = '00:00:03'"})
       EXPECT_EQ(co_await db.exactly_one<int>("select " + test + " from s", span), 1) << test;
     for (const std::string test :
-         {"p * 2 > ?", "sum(p) > ?", "min(p, ?) = 5", "7 / ? = 1.4", "d > ?", "? < 10", "tx collate decimal > ?",
-          "sum(tx) > ?", "sum(tx) collate decimal > ?", "sum(p) over () > ?", "(3 * ?) / 2 = 7.5", "3 / (1 + ?) = 0.5",
-          "cast(tx ->> '$' as text) collate decimal > ?", "min(cast(tx as numeric), cast(? as numeric)) = 5",
-          "tx > cast(? as numeric)"})
+         {"p * 2 > ?", "sum(p) > ?", "min(p, ?) = 5", "d > ?", "? < 10", "tx collate decimal > ?", "sum(tx) > ?",
+          "sum(tx) collate decimal > ?", "sum(p) over () > ?", "cast(tx ->> '$' as text) collate decimal > ?",
+          "min(cast(tx as numeric), cast(? as numeric)) = 5", "tx > cast(? as numeric)"})
       EXPECT_EQ(co_await db.exactly_one<int>("select " + test + " from s", five), 1) << test;
     co_await expect_equal(db.exactly_one<std::string>("select tx from s where tx = ?", Decimal{"19.90"}), "19.90");
     co_await expect_equal(db.exactly_one<std::chrono::milliseconds>("select 3000.0"), span);

@@ -158,6 +158,11 @@ Result<Decimal> Codec<Decimal>::decode(const Value& value) {
   if (std::holds_alternative<std::monostate>(value) || std::holds_alternative<Blob>(value)) {
     return fail(Error::internal("expected a decimal number, found NULL or bytes"));
   }
+  if (const auto* real = std::get_if<double>(&value); real != nullptr && internal::may_be_rounded(*real)) {
+    return fail(Error::internal(
+        "a floating-point number with more than 15 digits may be rounded, as SQLite's sums are; add integer cents or "
+        "Decimals in C++, or round it in the statement"));
+  }
   Decimal number;
   internal::append_plain_text(number.text, value);
   if (skerry::internal::StandardMapping<Decimal>::unreadable(number) == nullptr) return number;

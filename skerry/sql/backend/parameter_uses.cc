@@ -224,7 +224,8 @@ class UseFinder {
       return std::nullopt;
     }
     is_scaled_ |= added > 0;
-    use_.is_arithmetic |= whole.first < bare.first || whole.last > bare.last;
+    use_.is_operand |= whole.first < bare.first || whole.last > bare.last;
+    use_.is_arithmetic |= use_.is_operand;
     has_sum_ |= whole.first < first || whole.last > last;
     value_ = value;
     meet({whole.first, first - 2});

@@ -40,6 +40,7 @@ struct ParameterUse {
   std::int64_t unit = 0;
   Bound bound = Bound::kNeither;
   bool is_arithmetic = false;  // it, or what it meets
+  bool is_operand = false;     // of + - * / or %
   bool is_in_division = false;
   bool is_concatenated = false;
   bool is_compared = false;

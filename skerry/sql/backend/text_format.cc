@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/decimal_text.h"
 #include "skerry/base/internal/number.h"
 
 namespace skerry::sql::internal {
@@ -102,6 +103,12 @@ bool holds_unchanged(unsigned oid, const Value& value) {
     default:
       return false;
   }
+}
+
+bool may_be_rounded(double number) {
+  const auto parts = skerry::internal::split_decimal(fmt::format("{}", number));
+  return parts && std::max<std::int64_t>(std::ssize(parts->digits), parts->whole_digits()) >
+                      std::numeric_limits<double>::digits10;
 }
 
 std::string_view surprising_conversion(unsigned oid, const Value& value) {

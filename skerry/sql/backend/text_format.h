@@ -57,6 +57,8 @@ void append_plain_text(std::string& out, const Value& value);
 bool holds_unchanged(unsigned oid, const Value& value);
 /// Says how a parameter of this type alters the value and what to do instead. Empty if nothing is known against it.
 std::string_view surprising_conversion(unsigned oid, const Value& value);
+/// Whether a double has more digits than survive the way from a decimal number and back, so that it may be rounded.
+bool may_be_rounded(double number);
 bool is_timestamp_without_zone(unsigned oid);
 /// Appends one line of COPY's text format.
 void append_copy_row(std::string& out, std::span<const Value> row);

@@ -56,8 +56,11 @@ std::optional<Value> midnight_form(const Value& argument, const ParameterUse& us
   return text.substr(0, text.find(' '));
 }
 
-std::string_view problem_with(Kind kind) {
+std::string_view problem_with(Kind kind, const ParameterUse& use) {
   if (kind == Kind::kDuration) return kUnknownUnit;
+  if (kind == Kind::kDecimal && use.is_operand)
+    return "is a Decimal, which SQLite would round to a double to compute with it; compute in C++, store integer "
+           "cents, or pass `.to_double()`";
   if (kind == Kind::kTimestamp)
     return "is a time, which never equals a Date on SQLite; store and pass a Date, or compare with `date(column)`";
   return "is a Decimal that SQLite would treat as text; cast both sides `as numeric`, or keep all digits with "
@@ -72,6 +75,7 @@ std::optional<Value> sqlite_form(const Value& argument, const ParameterUse& use)
     return use.unit == 0 ? plain_value(argument) : as_sqlite_number(count_in_unit(argument, use.unit), false);
   }
   if (is_midnight(argument)) return midnight_form(argument, use);
+  if (use.is_operand && type_of(argument).kind == Kind::kDecimal) return std::nullopt;
   if (use.is_in_division) return as_sqlite_number(argument, true);
   if (!use.is_compared || use.place == ParameterUse::Place::kStored) return plain_value(argument);
   const bool is_alone = !use.has_column() && !use.meets_unknown, is_misordered = use.is_ordered && !use.is_collated;
@@ -107,11 +111,14 @@ std::vector<Value> ArgumentForms::choose(sqlite3_stmt* statement, std::span<cons
     const bool takes_both = use.is_compared ? use.place == ParameterUse::Place::kCompared && !use.is_arithmetic &&
                                                   use.type == Operand::kNumber
                                             : use.is_arithmetic || use.type == Operand::kNumber;
-    if (kind == Kind::kPlain || (kind == Kind::kDecimal && takes_both && !use.is_in_division)) continue;
+    if (kind == Kind::kPlain || (kind == Kind::kDecimal && takes_both && !use.is_operand && !use.is_in_division))
+      continue;
     std::optional<Value> form = sqlite_form(arguments[i], use);
     if (!form || (is_chosen[i] && *form != forms[i])) {
-      hazard = argument_problem(i, problem_with(kind), sql);
-      form = plain_value(arguments[i]);
+      hazard = argument_problem(i, problem_with(kind, use), sql);
+      // Without `strict`, the statement still runs. SQLite divides whole numbers without a fraction.
+      form = kind == Kind::kDecimal && use.is_operand ? as_sqlite_number(arguments[i], use.is_in_division)
+                                                      : plain_value(arguments[i]);
     }
     forms[i] = *std::move(form);
     is_chosen[i] = true;

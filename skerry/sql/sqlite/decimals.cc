@@ -27,14 +27,14 @@ namespace {
 
 using skerry::internal::compare_decimals;
 
-// Returns the nearest double if the text is a number that neither a double nor an integer can hold.
+// Returns the nearest double if the text is a number that neither an integer nor a double is sure to hold.
 std::optional<double> inexact_number(const std::string& text) {
   if (text.size() <= std::numeric_limits<double>::digits10 || parse_number<std::int64_t>(text)) return std::nullopt;
   const auto number = parse_number<double>(std::string_view(text).substr(text.starts_with('+') ? 1 : 0));
   if (!number || !std::isfinite(*number)) return std::nullopt;
   std::string kept;
   append_plain_text(kept, *number);
-  return compare_decimals(text, kept) == 0 ? std::nullopt : number;
+  return compare_decimals(text, kept) == 0 && !may_be_rounded(*number) ? std::nullopt : number;
 }
 
 std::optional<double> number_in(decltype(&sqlite3_preupdate_new) read, sqlite3* connection, int column) {
