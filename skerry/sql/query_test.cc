@@ -55,6 +55,25 @@ TEST_F(QueryTest, names_come_from_members_and_single_values) {
   });
 }
 
+TEST_F(QueryTest, a_string_in_a_column_of_bytes_keeps_its_backslashes) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute(db.engine() == Engine::kPostgres ? "create table files (content bytea)"
+                                                         : "create table files (content blob)");
+    for (const std::string bytes : {"plain", R"(a\\b)", R"(\x414243)", R"(\101)", R"(C:\dir\)"}) {
+      co_await db.execute("insert into files values (?)", bytes);
+      co_await db.transaction([&](Transaction& tx) -> Task<> {
+        const std::vector<std::vector<Value>> rows{values(bytes)};
+        const std::vector<std::string> columns{"content"};
+        co_await tx.execute_each("insert into files values (?)", rows);
+        co_await tx.copy_rows("files", columns, rows);
+      });
+      const std::vector<int> lengths = co_await db.query<int>("select length(content) from files");
+      EXPECT_EQ(lengths, std::vector(3, static_cast<int>(bytes.size()))) << bytes;
+      co_await db.execute("delete from files");
+    }
+  });
+}
+
 TEST_F(QueryTest, a_wrong_name_runs_nothing) {
   on_each_executor([](Executor& db) -> Task<> {
     const char* sql = "delete from pets where id = :id";

@@ -114,8 +114,6 @@ bool may_be_rounded(double number) {
 std::string_view surprising_conversion(unsigned oid, const Value& value) {
   const auto type = static_cast<TypeOid>(oid);
   if (const auto* text = std::get_if<std::string>(&value)) {
-    if (type == TypeOid::kBytea && text->contains('\\'))
-      return "bytea decodes the backslashes of a string; pass an sql::Blob";
     const bool cuts_time = type == TypeOid::kDate && text->ends_with('Z') && !text->ends_with(" 00:00:00.000000Z");
     return cuts_time ? "a date drops the time of day, also in a comparison; pass a std::chrono::sys_days" : "";
   }

@@ -33,6 +33,12 @@ TypeOid own_type(const Value& argument) {
   return type == kInterval && std::get<std::string>(argument).starts_with('{') ? kIntervalArray : type;
 }
 
+// The text of a bytea has escapes, which would be decoded.
+bool has_backslash(const Value& argument) {
+  const auto* text = std::get_if<std::string>(&argument);
+  return text != nullptr && text->contains('\\') && type_of(argument).kind == Kind::kPlain;
+}
+
 // For a time, of a day.
 bool has_fraction(const Value& argument) {
   if (type_of(argument).kind == Kind::kTimestamp) return !is_midnight(argument);
@@ -166,12 +172,13 @@ std::string as_intervals(std::string_view text, ArgumentType type) {
 
 bool has_several_forms(const Value& argument) {
   const Kind kind = type_of(argument).kind;
-  return kind == Kind::kBool || kind == Kind::kDuration;
+  return kind == Kind::kBool || kind == Kind::kDuration || has_backslash(argument);
 }
 
 std::string type_signature(const StatementText& text, std::span<const Value> arguments) {
   std::string signature;
   if (arguments.size() != text.places.size()) return signature;
+  if (std::ranges::any_of(arguments, has_backslash)) signature = "backslash ";
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const TypeOid type = open_type(arguments[i], text.places[i]);
     if (type != TypeOid::kNone) signature += fmt::format("{}:{} ", i, std::to_underlying(type));
@@ -256,8 +263,11 @@ std::string find_hazard(const StatementText& text, std::span<const Value> argume
 std::vector<Value> wire_values(const StatementText& text, std::span<const Value> arguments, const TypeList& types) {
   using enum TypeOid;
   std::vector<Value> plain;
-  if (std::ranges::all_of(arguments, [](const Value& argument) { return type_of(argument).kind == Kind::kPlain; }))
-    return plain;
+  const bool takes_bytes = std::ranges::count(types, std::to_underlying(kBytea)) > 0;
+  const auto is_ready = [takes_bytes](const Value& argument) {
+    return type_of(argument).kind == Kind::kPlain && !(takes_bytes && has_backslash(argument));
+  };
+  if (std::ranges::all_of(arguments, is_ready)) return plain;
   plain.reserve(arguments.size());
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const ArgumentType own = type_of(arguments[i]);
@@ -266,6 +276,8 @@ std::vector<Value> wire_values(const StatementText& text, std::span<const Value>
     const bool meets_words = type == kText && text.converts_to_text && text.places[i].place == Place::kComputed;
     if (own.kind == Kind::kDuration && takes_duration(type)) {
       plain.emplace_back(as_intervals(without_type(std::get<std::string>(arguments[i])), own));
+    } else if (type == kBytea && has_backslash(arguments[i])) {
+      plain.emplace_back(Blob{std::get<std::string>(arguments[i])});
     } else if (unit > 0 && own_type(arguments[i]) == kInterval) {
       plain.emplace_back(count_in_unit(arguments[i], unit));
     } else if (own.kind == Kind::kBool && (meets_words || is_among(type, {kJson, kJsonb}))) {

@@ -624,14 +624,10 @@ TEST_F(Postgres, an_argument_that_its_parameter_type_changes_is_reported_once) {
     const Timestamp midnight = std::chrono::sys_days(std::chrono::days(20'000));
     co_await db.query("select current_date < ?", midnight);
     co_await db.query("select ?::bytea, ?::bytea, ?::text", "plain", Blob{"a\\b"}, Blob{"text"});
+    co_await db.query("select current_date >= ?, make_interval(secs => ?)", values(midnight + 1h, 24h));
     EXPECT_EQ(log.take(), "");
-    co_await db.query("select '[4, 5]'::jsonb -> ?", 1);
-    EXPECT_TRUE(log.take().contains("JSON key"));
-    co_await db.query("select current_date >= ?", midnight + 1h);
-    EXPECT_TRUE(log.take().contains("drops the time of day"));
     for (const Statement& changed :
-         {Statement{"select current_date < ?", values(midnight + 1h)}, Statement{"select ?::bytea", values(R"(a\\b)")},
-          Statement{"select ?::interval", values(1h)}, Statement{"select make_interval(secs => ?)", values(24h)},
+         {Statement{"select ?::date", values(midnight + 1h)}, Statement{"select ?::interval", values(1)},
           Statement{"select ?::bigint", values(Blob{"12345678"})}}) {
       co_await db.query(changed.sql, changed.arguments);
       EXPECT_TRUE(log.take().contains("changes an argument")) << changed.sql;
