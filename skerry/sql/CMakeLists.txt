@@ -15,7 +15,7 @@ skerry_library(sql
     internal/portable_script.cc upsert.cc postgres/transport.cc postgres/wire.cc postgres/shared_reads.cc
     pool/call_span.cc backend/typed_value.cc backend/parameter_uses.cc postgres/argument_types.cc
     backend/unreadable.cc backend/outline.cc sqlite/argument_forms.cc backend/wait_span.cc
-    internal/statement_check.cc ${CMAKE_CURRENT_SOURCE_DIR}/options.cc
+    internal/statement_check.cc sqlite/added_column.cc ${CMAKE_CURRENT_SOURCE_DIR}/options.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} skerry_sqlite
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc

@@ -74,6 +74,22 @@ TEST_F(QueryTest, a_string_in_a_column_of_bytes_keeps_its_backslashes) {
   });
 }
 
+TEST_F(QueryTest, a_column_with_the_current_time_as_its_default_is_added_to_a_table_with_rows) {
+  with_pets([](Database& db) -> Task<> {
+    const std::string type = db.engine() == Engine::kMysql ? "datetime" : "timestamptz";
+    const std::string add = "alter table pets add column born " + type + " not null default current_timestamp";
+    co_await db.migrate({{1, "born", add}});
+    co_await db.execute("alter table pets add seen " + type + " default (current_timestamp)");
+    co_await db.execute("insert into pets (id) values (4)");
+    for (const std::string column : {"born", "seen"}) {
+      const auto times = co_await db.query<Timestamp>("select " + column + " from pets order by id");
+      EXPECT_TRUE(times.at(0) == times.at(2) && times.at(0) > Timestamp()) << column;
+      // MySQL counts whole seconds.
+      EXPECT_TRUE(times.at(3) > times.at(0) || db.engine() == Engine::kMysql) << column;
+    }
+  });
+}
+
 TEST_F(QueryTest, a_wrong_name_runs_nothing) {
   on_each_executor([](Executor& db) -> Task<> {
     const char* sql = "delete from pets where id = :id";

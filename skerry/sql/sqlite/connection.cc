@@ -22,6 +22,7 @@
 #include "skerry/sql/internal/sqlite_values.h"
 #include "skerry/sql/internal/wal_reset_guard.h"
 #include "skerry/sql/sqlite/adapted_text.h"
+#include "skerry/sql/sqlite/added_column.h"
 #include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/sqlite/error.h"
 #include "skerry/telemetry/log.h"
@@ -573,6 +574,13 @@ Result<Answer> Connection::execute(Statement& statement, std::span<const Value> 
   if (!bound) return fail(std::move(bound));
   const auto begun = steady_now();
   auto answer = step_without_rounding(statement.handle, parameters);
+  if (!answer && in_transaction()) {
+    if (const auto added = add_column_with_current_time(handle_, sqlite3_sql(statement.handle))) {
+      if (*added) return Answer();
+      must_roll_back_ = true;
+      return fail(added->error());
+    }
+  }
   if (!answer && statement.rolls_back && is_conflict(sqlite3_extended_errcode(handle_))) must_roll_back_ = true;
   if (!answer && answer.error().code() == Code::kAlreadyExists)
     answer = fail(with_duplicate_columns(answer.error(), violated_key(sqlite3_errmsg(handle_))));
