@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // How arguments reach SQLite. tests/conformance/postgres compares the results with PostgreSQL's.
+#include <array>
 #include <limits>
 #include <string>
 #include <vector>

@@ -47,6 +47,25 @@ class DatabaseTest : public SqlTest {
   }
 };
 
+TEST_F(DatabaseTest, only_the_owner_can_read_the_files_unless_a_group_was_let_in) {
+  using std::filesystem::perms;
+  const std::string file = path("private");
+  const auto expect_mode = [&](perms mode) {
+    const Result<> done = run([&]() -> Task<> {
+      auto db = co_await Database::open({.path = file});
+      co_await db->execute("create table if not exists notes (text)");
+      for (const char* suffix : {"", "-wal", "-shm"})
+        EXPECT_EQ(std::filesystem::status(file + suffix).permissions(), mode) << suffix;
+    });
+    EXPECT_TRUE(done) << done.error().to_string();
+  };
+  expect_mode(perms{0600});
+  std::filesystem::permissions(file, perms{0644});
+  expect_mode(perms{0600});
+  std::filesystem::permissions(file, perms{0640});
+  expect_mode(perms{0640});
+}
+
 TEST_F(DatabaseTest, returns_structs_values_and_rows) {
   expect_ran(with_table([](Database& db) -> Task<> {
     const auto changed = co_await db.execute("insert into t values (?, ?), (?, ?)", "pear", 3, "fig", std::nullopt);

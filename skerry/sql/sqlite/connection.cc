@@ -77,6 +77,19 @@ bool has_temporary_directory(sqlite3* connection) {
   return code != SQLITE_OK || name == nullptr || name[0] != '\0';
 }
 
+// SQLite creates a file that every user can read, and gives its log the same mode. A mode that lets in only a group is
+// somebody's choice, and stays.
+void keep_from_other_users(const std::string& database) {
+  using std::filesystem::perms;
+  for (const char* suffix : {"", "-wal", "-shm"}) {
+    std::error_code error;
+    const perms mode = std::filesystem::status(database + suffix, error).permissions();
+    // Only the owner may change the mode, and another user has got in because of it.
+    if (!error && (mode & perms::others_all) != perms::none)
+      std::filesystem::permissions(database + suffix, mode & perms::owner_all, error);
+  }
+}
+
 // The failures that an ON CONFLICT clause governs.
 bool is_conflict(int code) {
   return code == SQLITE_CONSTRAINT_UNIQUE || code == SQLITE_CONSTRAINT_PRIMARYKEY || code == SQLITE_CONSTRAINT_ROWID ||
@@ -155,6 +168,7 @@ Result<> Connection::open_file() {
                     (options_.read_only ? 0 : SQLITE_OPEN_CREATE);
   const int code = sqlite3_open_v2(options_.path.c_str(), &handle_, flags, nullptr);
   if (code != SQLITE_OK) return fail(sqlite_error(handle_, code, fmt::format("open {}", options_.path)));
+  if (!options_.read_only) keep_from_other_users(sqlite3_db_filename(handle_, "main"));
   guard_wal_resets(handle_);
   install_handlers();
   add_collations(handle_);
