@@ -54,6 +54,7 @@ class MysqlConnector final : public Connector {
                                    host.keywords.at("createdatabase") == "true");
     const auto timeout = options().postgres.connect_timeout;
     co_await apply_settings(*session, host.keywords, timeout);
+    if (role() == Role::kPrimary && !has_seen_database_) co_await require_chosen_zone(*session, host.keywords, timeout);
     if (has_seen_database_.exchange(true) || role() != Role::kPrimary) co_return std::move(session);
     const Result<> compared = co_await warn_of_other_defaults(*session, host.keywords, timeout).result();
     if (!compared) {

@@ -146,15 +146,11 @@ Task<bool> has_column(Session& session, std::string condition, Timeout timeout) 
       timeout);
 }
 
-// A server's zone matters once a table has times, which a database that the URL names may get from any program.
-Task<bool> zone_matters(Session& session, bool is_named, Timeout timeout) {
-  const bool is_utc =
-      co_await select_one<bool>(session,
-                                "(select min(convert_tz(t, '+00:00', @@global.time_zone) <=> t) from "
-                                "(select utc_timestamp t union select utc_timestamp + interval 6 month) as seasons)",
-                                timeout);
-  if (is_utc || is_named) co_return !is_utc;
-  co_return co_await has_column(session, "data_type in ('datetime', 'timestamp')", timeout);
+Task<bool> has_local_zone(Session& session, Timeout timeout) {
+  return select_one<bool>(session,
+                          "(select not min(convert_tz(t, '+00:00', @@global.time_zone) <=> t) from "
+                          "(select utc_timestamp t union select utc_timestamp + interval 6 month) as seasons)",
+                          timeout);
 }
 
 }  // namespace
@@ -212,12 +208,24 @@ Task<> apply_settings(Session& session, Keywords keywords, Timeout timeout) {
   if (!done) co_await Error(done.error()).annotate("sql-mode=" + keywords["sqlmode"]);
 }
 
+Task<> require_chosen_zone(Session& session, Keywords keywords, Timeout timeout) {
+  if (keywords.contains("timezone") || keywords["createdatabase"] != "false" || session.database().empty()) co_return;
+  const bool is_local = co_await has_local_zone(session, timeout);
+  if (!is_local) co_return;
+  const ServerDefaults server = co_await server_defaults(session, timeout);
+  co_await Error::failed_precondition(
+      "the MySQL server has the time zone {}, so other programs may store local times in the database {}; add "
+      "time-zone=server to the URL if they do, or time-zone=UTC if the tables hold that",
+      server.zone, session.database());
+}
+
 Task<> warn_of_other_defaults(Session& session, Keywords keywords, Timeout timeout) {
   if (session.database().empty()) co_return;
   const ServerDefaults server = co_await server_defaults(session, timeout);
   std::vector<std::string> advice;
   if (!keywords.contains("timezone") && server.zone != "+00:00") {
-    const bool matters = co_await zone_matters(session, keywords["createdatabase"] == "false", timeout);
+    bool matters = co_await has_local_zone(session, timeout);
+    if (matters) matters = co_await has_column(session, "data_type in ('datetime', 'timestamp')", timeout);
     if (matters)
       advice.push_back(
           fmt::format("time-zone=server, or UTC if the tables hold that (the server has {})", server.zone));

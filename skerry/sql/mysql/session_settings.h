@@ -23,6 +23,9 @@ Result<> check_settings(const Keywords& keywords);
 Result<> inherit_settings(const Keywords& primary, Keywords& replica);
 /// Precondition: the keywords are checked, and the session has its database.
 Task<> apply_settings(Session& session, Keywords keywords, std::chrono::milliseconds timeout);
+/// Fails if the URL names a database but no time zone, and the server's is not UTC. Other programs may use such a
+/// database, and nothing shows what its times mean.
+Task<> require_chosen_zone(Session& session, Keywords keywords, std::chrono::milliseconds timeout);
 /// Logs one warning that names the missing parameters, if other programs get other results by the server's defaults.
 Task<> warn_of_other_defaults(Session& session, Keywords keywords, std::chrono::milliseconds timeout);
 

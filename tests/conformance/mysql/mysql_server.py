@@ -98,7 +98,7 @@ def serve(url_file: pathlib.Path) -> None:
                     "create table products (id bigint primary key, name varchar(40), stock int) charset utf8mb4; "
                     "insert into products with recursive n(i) as (select 0 union all select i + 1 from n limit 10000) "
                     "select i, concat('product-', i), i from n; analyze table products")
-        url_file.write_text(server.url + "/bench")
+        url_file.write_text(server.url + "/bench?time-zone=UTC")
         print(f"listening on {server.port}", flush=True)
         server.process.wait()
 

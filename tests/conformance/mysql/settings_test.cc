@@ -188,6 +188,14 @@ TEST_F(MysqlSettings, an_instance_that_hangs_with_the_lock_only_delays_another_w
   });
 }
 
+TEST_F(MysqlSettings, a_named_database_on_a_server_with_a_local_zone_needs_the_choice_of_a_zone) {
+  with_database([this](Database& db) -> Task<> {
+    const std::string named_url = url_ + "/" + co_await db.exactly_one<std::string>("select database()");
+    co_await expect_error_with("time-zone=server", open(named_url));
+    for (const char* zone : {"UTC", "server"}) co_await open(named_url + "?time-zone=" + zone);
+  });
+}
+
 TEST_F(MysqlSettings, one_warning_names_the_parameters_that_a_database_needs) {
   with_database([this](Database& db) -> Task<> {
     EXPECT_EQ(log_.take(), "");

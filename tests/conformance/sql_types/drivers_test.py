@@ -175,7 +175,8 @@ class Arguments(unittest.TestCase):
             cursor = connection.cursor()
             for statement in ("create database types charset utf8mb4", "use types", "set time_zone = '+00:00'"):
                 cursor.execute(statement)
-            self.compare(f"{server.url}/types", cursor, pymysql.Error, MYSQL | (MARIADB if kind == "mariadb" else {}))
+            self.compare(f"{server.url}/types?time-zone=UTC", cursor, pymysql.Error,
+                         MYSQL | (MARIADB if kind == "mariadb" else {}))
 
     def test_postgresql(self):
         import psycopg
