@@ -69,24 +69,14 @@ TEST(Reply, refuses_to_convert_what_is_not_a_number_of_that_kind) {
   EXPECT_EQ(parsed("-OOM full\r\n").to_integer().error().code(), Code::kResourceExhausted);
 }
 
-TEST(Reply, warns_once_when_it_reads_a_value_as_zero) {
-  struct Warnings final : telemetry::LogSink {
-    explicit Warnings(int& total) : count(total) {}
-    void write(std::string_view line) override { count += line.contains("to_integer()") ? 1 : 0; }
-    int& count;
-  };
-  int warnings = 0;
-  telemetry::TelemetryOptions options;
-  options.log.sink = std::make_unique<Warnings>(warnings);
-  telemetry::Telemetry recorder(std::move(options));
-  EXPECT_TRUE(Runtime({.workers = 1}).run([&]() -> Task<> {
-    const telemetry::AttachTelemetry attached(recorder);
-    EXPECT_EQ(parsed("_\r\n").integer() + parsed(":0\r\n").integer(), 0);
-    EXPECT_EQ(warnings, 0);
-    EXPECT_EQ(parsed("+12.50\r\n").integer() + parsed("+12.50\r\n").integer(), 0);
-    co_return;
-  }));
-  EXPECT_EQ(warnings, 1);
+TEST(Reply, reads_only_a_missing_value_as_zero) {
+  EXPECT_EQ(parsed("_\r\n").integer(), 0);
+  EXPECT_EQ(parsed("_\r\n").real(), 0);
+  EXPECT_THROW(parsed("+12.50\r\n").integer(), std::logic_error);
+  for (const char* bytes : {"+many\r\n", "+\r\n", "-ERR 1\r\n", "*1\r\n:1\r\n"}) {
+    EXPECT_THROW(parsed(bytes).integer(), std::logic_error) << bytes;
+    EXPECT_THROW(parsed(bytes).real(), std::logic_error) << bytes;
+  }
 }
 
 TEST(Reply, reads_pairs_in_every_shape) {

@@ -2,12 +2,11 @@
 #include "skerry/redis/reply.h"
 
 #include <algorithm>
-#include <atomic>
 #include <cmath>
 #include <optional>
 
 #include "skerry/base/internal/number.h"
-#include "skerry/telemetry/log.h"
+#include "skerry/base/internal/value_panic.h"
 
 namespace skerry::redis {
 namespace {
@@ -85,15 +84,11 @@ Error unexpected_reply(const Reply& reply, std::string_view expected) {
   return Error::failed_precondition("the Redis reply is not {}; read it with text()", expected).as_server_fault();
 }
 
-// A missing value counts as 0, as it does for INCR. Any other is worth one warning.
+// A missing value counts as 0, as it does for INCR.
 template <class T>
-T number_or_zero(const Reply& reply, std::optional<T> number) {
-  if (number && !reply.is_error()) return *number;
-  static std::atomic<bool> has_warned = false;
-  if (!reply.is_null() && !has_warned.exchange(true)) {
-    log::warning("a Redis reply that is no number of the wanted kind was read as 0; use to_integer() or to_real()");
-  }
-  return 0;
+T number_or_panic(const Reply& reply, const Result<T>& number) {
+  if (number || reply.is_null()) return number.value_or(0);
+  throw skerry::internal::ValuePanic(number.error().message());  // tidy: allow(throw) a panic that data can cause
 }
 
 bool holds_pairs(const Reply& reply) { return reply.type() != Reply::Type::kMap && reply[0].elements().size() == 2; }
@@ -110,9 +105,9 @@ Result<double> Reply::to_real() const {
   return fail(unexpected_reply(*this, "a number"));
 }
 
-std::int64_t Reply::integer() const { return number_or_zero(*this, whole_number(text_)); }
+std::int64_t Reply::integer() const { return number_or_panic(*this, to_integer()); }
 
-double Reply::real() const { return number_or_zero(*this, parse_number<double>(text_)); }
+double Reply::real() const { return number_or_panic(*this, to_real()); }
 
 const Reply& Reply::operator[](std::size_t index) const {
   static const Reply kNull;

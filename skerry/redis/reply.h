@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A reply of a Redis server. The accessors work for RESP2 and RESP3 alike, and return an empty value for another type.
-// To compute with a stored number, use to_integer() or to_real(), which fail instead.
+// A reply of a Redis server. The accessors work for RESP2 and RESP3 alike. Those for text and aggregates return an
+// empty value for another type.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +36,8 @@ class Reply {
   Result<std::int64_t> to_integer() const;
   /// The value of a number, a boolean, or a string that holds a number. Fails like to_integer().
   Result<double> to_real() const;
-  /// Like to_integer() and to_real(), but return 0 where those fail.
+  /// Like to_integer() and to_real(), for a command that answers with a number. A null reply is 0, as a missing key is
+  /// for INCR. Any other reply that is no such number is a panic, which fails the request.
   std::int64_t integer() const;
   double real() const;
 

@@ -57,9 +57,10 @@ RedisTier::RedisTier(redis::Client client, const Options& options)
 Task<SharedLookup> RedisTier::look_up(std::string_view key) {
   const redis::Reply reply = co_await client_.eval(look_up_, {redis_key(key)}, random_u64(), lease_time_.count(),
                                                    (lease_time_ + kTokenGrace).count());
-  SharedLookup lookup{.token = reply[3].text(), .holds_lease = reply[4].integer() != 0};
+  SharedLookup lookup{.token = reply[3].text(), .holds_lease = reply[4].to_integer().value_or(0) != 0};
   if (reply[0].type() == redis::Reply::Type::kString) {
-    lookup.entry = SharedEntry{reply[0].text(), reply[1].integer() != 0, std::chrono::milliseconds(reply[2].integer())};
+    lookup.entry = SharedEntry{reply[0].text(), reply[1].to_integer().value_or(0) != 0,
+                               std::chrono::milliseconds(reply[2].to_integer().value_or(0))};
   }
   co_return std::move(lookup);
 }

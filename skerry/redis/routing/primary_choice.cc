@@ -9,7 +9,7 @@ namespace skerry::redis::internal {
 
 std::optional<SentinelReport> read_sentinel_report(const Reply& state, const Reply& address) {
   if (address.elements().size() != 2) return std::nullopt;
-  return SentinelReport{{address[0].text(), static_cast<std::uint16_t>(address[1].integer())},
+  return SentinelReport{{address[0].text(), static_cast<std::uint16_t>(address[1].to_integer().value_or(0))},
                         parse_number<std::int64_t>(state.field("config-epoch").text())};
 }
 

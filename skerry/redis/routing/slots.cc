@@ -18,12 +18,12 @@ Result<ClusterLayout> read_cluster_layout(const Reply& reply, const net::HostPor
     return fail(Error::unavailable("the Redis cluster at {} has no assigned slots", sender.to_string()));
   }
   const auto address_of = [&](const Reply& server) {
-    return announced_address(server[0].text(), server[1].integer(), sender);
+    return announced_address(server[0].text(), server[1].to_integer().value_or(0), sender);
   };
   ClusterLayout layout;
   // A range holds its first and last slot, the primary, and the replicas.
   for (const Reply& range : reply.elements()) {
-    layout.ranges[range[1].integer()] = address_of(range[2]);
+    layout.ranges[range[1].to_integer().value_or(0)] = address_of(range[2]);
     for (std::size_t i = 2; i < range.elements().size(); ++i) layout.servers.insert(address_of(range[i]));
   }
   return layout;
