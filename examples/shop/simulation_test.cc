@@ -76,7 +76,7 @@ void expect_whole_orders(World& world) {
 void explore_shop(std::string_view mode, const std::string& database = {}) {
   ::setenv("SHOP_DATA", SHOP_FOLDER "/data", 1);  // NOLINT(concurrency-mt-unsafe): the test has one thread
   Books books;
-  skerry::sim::System system({.project_file = SHOP_FOLDER "/skerry.yaml"});
+  skerry::sim::System system({.project_file = SHOP_FOLDER "/skerry.yaml", .max_clock_error = std::chrono::hours(6)});
   const skerry::sim::SimulatedServiceOptions options{.environment = {{"SKERRY_DATABASE", database}}};
   system.service("user", set_up_user, options);
   system.service("inventory", set_up_inventory, options);

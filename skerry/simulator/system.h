@@ -100,6 +100,9 @@ struct SystemOptions {
   std::string postgres_setup = {};
   /// The gateway's public address, such as "https://api.shop.example", for an outside server that calls back.
   std::string gateway_url = {};
+  /// If positive, some runs start instances whose wall clocks are up to this far ahead or behind, at most a day. The
+  /// clocks are set right before the rules are checked, and the system must come to rest without waiting that long.
+  std::chrono::milliseconds max_clock_error{0};
 };
 
 struct SimulatedServiceOptions {

@@ -337,6 +337,22 @@ void Explorer::add_lasting_faults(std::vector<Fault>& faults) {
   }
 }
 
+// The restart lets an instance take its leases and read its tables by the wrong clock.
+void Explorer::add_wrong_clocks(std::vector<Fault>& faults) {
+  const std::int64_t most = std::min<std::int64_t>(options_.max_clock_error.count(), kLongestFaultMs);
+  if (most <= 0 || options_.without_faults.contains(FaultKind::kClockSkew)) return;
+  for (const std::string& service : targets_.services) {
+    if (one_in(2)) continue;
+    const bool is_alone =
+        has(targets_.spread, service) && !options_.without_faults.contains(FaultKind::kInstanceSkew) && one_in(2);
+    const std::int64_t at = up_to(calm_.busy_ms / 2), error = most + 1 - up_to(most / 2);
+    faults.push_back({is_alone ? FaultKind::kInstanceSkew : FaultKind::kClockSkew, service, std::string(kAtTime), at,
+                      one_in(2) ? -error : error});
+    if (!options_.without_faults.contains(FaultKind::kRestart))
+      faults.push_back({FaultKind::kRestart, service, std::string(kAtTime), at + 1, up_to(longest_ms() / 64)});
+  }
+}
+
 Schedule Explorer::sweep(std::uint64_t seed, bool strikes_instances) {
   std::vector<Fault> faults;
   if (strikes_instances) {
@@ -346,6 +362,7 @@ Schedule Explorer::sweep(std::uint64_t seed, bool strikes_instances) {
   }
   if (faults.size() < 2) return fresh(seed);
   add_lasting_faults(faults);
+  add_wrong_clocks(faults);
   faults.resize(std::min(faults.size(), static_cast<std::size_t>(options_.max_sweep_faults)));
   Schedule schedule{.seed = seed};
   add_releases(schedule);
@@ -362,6 +379,7 @@ Schedule Explorer::next_kinds(std::uint64_t seed) {
     if (const std::optional<Fault> placed = place(kinds[rotated_++ % kinds.size()], calm_.moments, calm_.busy_ms))
       schedule.faults.push_back(completed(*placed));
   }
+  add_wrong_clocks(schedule.faults);
   return schedule;
 }
 

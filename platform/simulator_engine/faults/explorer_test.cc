@@ -102,6 +102,22 @@ TEST(Explorer, the_first_runs_have_each_general_kind_of_fault_twice) {
     EXPECT_GE(kinds.count(kind), 2U) << name_of(kind);
 }
 
+TEST(Explorer, restarts_instances_with_clocks_that_are_hours_wrong_either_way) {
+  Explorer explorer({.services = {"a", "b"}, .servers = {"_broker"}}, {.max_clock_error = std::chrono::hours(6)},
+                    calm_experience());
+  std::set<bool> directions;
+  for (std::uint64_t seed = 0; seed < 24; ++seed) {
+    const std::vector<Fault> faults = explorer.plan(seed).value().faults;
+    explorer.learn({});
+    for (std::size_t i = 0; i + 1 < faults.size(); ++i) {
+      if (is_skew(faults[i].kind) && std::abs(faults[i].ms) >= 3 * 3'600'000 &&
+          faults[i + 1].kind == FaultKind::kRestart)
+        directions.insert(faults[i].ms < 0);
+    }
+  }
+  EXPECT_EQ(directions.size(), 2U);
+}
+
 TEST(Explorer, aims_only_at_the_moments_of_the_users_who_take_part) {
   Experience calm{.moments = {{"a", {{"commit/x", 1}, {"commit/y", 1}}}}, .busy_ms = 500};
   calm.of_users = {{{"a", {{"commit/x", 1}}}}, {{"a", {{"commit/y", 1}}}}};
