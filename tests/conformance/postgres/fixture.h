@@ -59,16 +59,18 @@ class PostgresTest : public ::testing::Test {
     return *std::move(value);
   }
 
+  /// Unlike an Error, it may be dropped, because it has been checked.
+  struct ExpectedError : Error {};
   template <class T>
-  Error expect_error(Code code, Task<T> task, Where where = Where::current()) {
+  ExpectedError expect_error(Code code, Task<T> task, Where where = Where::current()) {
     return expect_error(code, start(discard(std::move(task))).get(), where);
   }
-  static Error expect_error(Code code, const Result<>& result, Where where = Where::current()) {
+  static ExpectedError expect_error(Code code, const Result<>& result, Where where = Where::current()) {
     if (result) throw std::runtime_error(fmt::format("line {}: expected {}", where.line(), code_name(code)));
     EXPECT_EQ(code_name(result.error().code()), code_name(code))
         << "line " << where.line() << ": " << result.error().to_string();
     EXPECT_FALSE(result.error().to_string().contains(PostgresServer::password()));
-    return result.error();
+    return {result.error()};
   }
 
   /// Runs `count` tasks concurrently on all workers.
