@@ -7,3 +7,4 @@ endif()
 
 skerry_test(models_modules_test SRCS modules_test.cc
   DEPS skerry::cache skerry::config skerry::events skerry::http skerry::queue skerry::saga skerry::sql)
+skerry_test(models_guide_test SRCS guide_test.cc DEPS skerry::cache skerry::service skerry::sql skerry::testing_service)
