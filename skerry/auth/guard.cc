@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "skerry/auth/internal/credential_schemes.h"
-#include "skerry/auth/internal/guard_interceptors.h"
 #include "skerry/auth/internal/guarded_request.h"
 #include "skerry/auth/internal/test_callers.h"
 #include "skerry/http/internal/error_responses.h"
@@ -92,8 +91,7 @@ http::Middleware Guard::identify() const {
 
 grpc::ServerInterceptor Guard::interceptor(std::vector<std::string> public_prefixes) const {
   return grpc::ServerInterceptor(
-      [guard = *this, prefixes = std::move(public_prefixes), token = internal::guard_interceptor_token()](
-          grpc::ServerCall& call, grpc::ServerNext next) -> Task<> {
+      [guard = *this, prefixes = std::move(public_prefixes)](grpc::ServerCall& call, grpc::ServerNext next) -> Task<> {
         const auto covers_call = [&](const std::string& prefix) { return call.method().path.starts_with(prefix); };
         if (std::ranges::none_of(prefixes, covers_call)) co_await guard.check(call);
         co_await next();

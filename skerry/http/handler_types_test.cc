@@ -124,20 +124,11 @@ TEST(BrokenRoutes, are_refused_if_they_need_a_missing_value_or_contradict_themse
   EXPECT_TRUE(problem([]() -> Task<std::variant<Memo, Page<Memo>>> { co_return Memo(); }).contains("two results"));
 }
 
-TEST(BrokenRoutes, others_are_logged_and_only_rejected_on_request) {
+TEST(BrokenRoutes, others_fail_the_check) {
   const auto problem = [](const char* pattern, RouteHandler handler, const std::vector<Middleware>& around = {}) {
     Routes routes;
     routes.post(pattern, std::move(handler), around);
-    telemetry::Telemetry telemetry({.service = "memos", .log = {.target = telemetry::LogTarget::kNone}});
-    telemetry.log_records().open();
-    EXPECT_TRUE(Runtime({.workers = 1}).run([&]() -> Task<> {
-      const telemetry::AttachTelemetry attached(telemetry);
-      routes.handler();
-      co_return;
-    }));
-    routes.reject_broken_routes();
     const Result<> checked = routes.check();
-    EXPECT_EQ(telemetry.log_records().drain(10).empty(), checked.has_value()) << pattern;
     return checked ? "" : checked.error().message();
   };
   EXPECT_EQ(problem("/{id...}", echo_memo), "");
@@ -146,6 +137,14 @@ TEST(BrokenRoutes, others_are_logged_and_only_rejected_on_request) {
   EXPECT_TRUE(problem("/:id", echo_memo).contains("write a variable as {name}"));
   EXPECT_TRUE(problem("/{id}", echo_memo, {Middleware()}).contains("middleware is null"));
   EXPECT_TRUE(problem("/", [](FromJson<Memo>, FromForm<Memo>) -> Task<> { co_return; }).contains("read the body"));
+}
+
+TEST(BrokenRoutes, cannot_be_allowed) {
+  Routes routes;
+  routes.reject_broken_routes();
+  EXPECT_TRUE(routes.check());
+  routes.reject_broken_routes(false);
+  EXPECT_FALSE(routes.check());
 }
 
 }  // namespace

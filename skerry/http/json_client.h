@@ -7,7 +7,7 @@
 //   co_await http::send_json(client, "PATCH", "http://library/books/1", change);  // discards the response body
 //
 // A status of 400 or above becomes the corresponding Error (skerry/http/response_error.h), so a service's error
-// propagates to its caller. In edition 2027, a Service hides an outside host's error from its client. A response that
+// propagates to its caller. A Service hides an outside host's error from its client. A response that
 // does not parse as T is INTERNAL, because the caller is not at fault.
 #pragma once
 

@@ -121,7 +121,7 @@ struct Response : ResponseHead {
 
 /// Handles a server's requests. It is called concurrently on all workers, so it must be thread-safe. An error becomes
 /// an error_response, and a panic becomes 500. The task is cancelled if the client disconnects, except for a write to a
-/// Service in edition 2027. Take the request by value, as in any coroutine; it is moved directly into the parameter.
+/// Service. Take the request by value, as in any coroutine; it is moved directly into the parameter.
 using Handler = std::function<Task<Response>(Request&&)>;
 
 /// Create a response with the content type "text/plain; charset=utf-8" or "application/json".

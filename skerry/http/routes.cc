@@ -5,17 +5,14 @@
 #include <ranges>
 
 #include "skerry/base/check.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/http/error_format.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/counted_body.h"
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/internal/handler_placement.h"
-#include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/transport/error_fields.h"
 #include "skerry/http/uri.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::http {
 namespace {
@@ -79,43 +76,29 @@ Error broken_route(std::string_view method, std::string_view pattern, std::strin
   return Error::invalid_argument("the route {} {} cannot work: {}", method, pattern, problem);
 }
 
-internal::PossibleGuards guards_in(const std::vector<Middleware>& chain) {
-  internal::PossibleGuards guards;
+std::vector<Middleware> guards_in(const std::vector<Middleware>& chain) {
+  std::vector<Middleware> guards;
   bool may_refuse = false;
   for (const Middleware& middleware : chain) {
     internal::RouteSignature signature;
     Middleware run = internal::apply_description(middleware, signature);
     const auto is = [&](std::type_index role) { return std::ranges::count(signature.provided, role) > 0; };
     if (!run || signature.maps_errors || signature.replays_responses || is(typeid(internal::HttpOnly))) continue;
-    guards.chain.push_back(std::move(run));
+    guards.push_back(std::move(run));
     may_refuse |= !is(typeid(internal::AdmitsAll));
-    guards.is_certain |=
-        std::ranges::any_of(signature.authentications, [](const auto& one) { return one.is_required; });
   }
-  if (!may_refuse) guards.chain.clear();
+  if (!may_refuse) guards.clear();
   return guards;
 }
 
 }  // namespace
-
-void internal::log_route_warnings(const Routes& routes) {
-  for (std::size_t i = 0; i < routes.names().size(); ++i) {
-    const auto& [method, pattern] = routes.names()[i];
-    for (const std::string& defect : routes.signatures()[i].defects) {
-      log::error("this route cannot work", {{"method", method}, {"pattern", pattern}, {"problem", defect}});
-    }
-    const std::string_view advice = advice_on_route(method, pattern);
-    if (advice.empty()) continue;
-    log::warning("this route only matches literally", {{"method", method}, {"pattern", pattern}, {"advice", advice}});
-  }
-}
 
 Result<> RouteGroup::add(std::string_view method, std::string_view pattern, RouteHandler handler,
                          const std::vector<Middleware>& around) {
   std::vector<Middleware> chain = chain_;
   chain.insert(chain.end(), around.begin(), around.end());
   if (const auto* collector = chain.empty() ? nullptr : chain.back().target<internal::GuardCollector>()) {
-    internal::PossibleGuards* const guards = collector->guards;
+    std::vector<Middleware>* const guards = collector->guards;
     chain.pop_back();
     *guards = guards_in(chain);
   }
@@ -147,9 +130,14 @@ void Routes::format_errors(ErrorFormat format) {
   error_format_ = std::make_shared<const ErrorFormat>(std::move(format));
 }
 
+void Routes::reject_broken_routes(bool reject) {
+  if (reject || refused_) return;
+  refused_ = Error::invalid_argument("routes that cannot work are always rejected; remove reject_broken_routes(false)");
+}
+
 Result<> Routes::check() const {
   if (refused_) return fail(Error(*refused_));
-  for (std::size_t i = 0; rejects_broken_routes_ && i < names_.size(); ++i) {
+  for (std::size_t i = 0; i < names_.size(); ++i) {
     const auto& [method, pattern] = names_[i];
     const std::string_view advice = advice_on_route(method, pattern);
     if (!advice.empty()) return fail(broken_route(method, pattern, advice));
@@ -218,7 +206,6 @@ Task<Response> Routes::dispatch(Request&& request) const {
 Handler Routes::handler() const {
   const Result<> checked = check();
   SKERRY_CHECK(checked.has_value(), checked.error().message().c_str());
-  internal::log_route_warnings(*this);
   return [this](Request&& request) { return handle(std::move(request)); };
 }
 
@@ -243,8 +230,7 @@ Result<Response> Routes::answer_unrouted(const Request& request) const {
   if (match.outcome != RouteOutcome::kMethodNotAllowed) {
     const std::string_view path = request.path();
     const std::string other = path.ends_with('/') ? std::string(path, 0, path.size() - 1) : fmt::format("{}/", path);
-    if (!other.empty() && edition::has("http.trailing_slash") &&
-        router_.find(request.method, other).outcome == RouteOutcome::kFound) {
+    if (!other.empty() && router_.find(request.method, other).outcome == RouteOutcome::kFound) {
       return redirect_beside(request, other);
     }
     return fail(internal::no_route(request));

@@ -138,12 +138,12 @@ class Routes : public RouteGroup {
   /// Null for the standard format.
   const ErrorFormat* error_format() const { return error_format_.get(); }
 
-  /// Makes check() fail for the routes that are otherwise only logged when serving starts: one whose FromPath has a
-  /// member without a variable, one that reads the body twice, and one in another framework's syntax, such as "/:id".
-  void reject_broken_routes(bool reject = true) { rejects_broken_routes_ = reject; }
-  bool rejects_broken_routes() const { return rejects_broken_routes_; }
+  /// Has no effect, since check() always rejects such routes. `false` makes check() fail.
+  void reject_broken_routes(bool reject = true);
 
-  /// Returns the error of the first route that `route`, `get` and so on rejected. Service::run reports it.
+  /// Returns the error of the first route that `route`, `get` and so on rejected, or that cannot work: its FromPath has
+  /// a member without a variable, it reads the body twice, or it is in another framework's syntax, such as "/:id".
+  /// Service::run reports it.
   Result<> check() const;
 
   /// All routes, in the order in which they were added.
@@ -185,7 +185,6 @@ class Routes : public RouteGroup {
   std::optional<Error> refused_;
   std::shared_ptr<const ErrorFormat> error_format_;
   internal::HandlerPlacement* placement_ = nullptr;
-  bool rejects_broken_routes_ = false;
 };
 
 }  // namespace skerry::http

@@ -17,7 +17,6 @@
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/throttle.h"
 #include "skerry/http/server/connection.h"
 #include "skerry/http/server/running_write.h"
@@ -101,7 +100,6 @@ void Server::Impl::make_workers() {
     workers_[i]->all = workers_;
     workers_[i]->handler = &handler_;
     workers_[i]->options = &options_;
-    workers_[i]->finishes_writes = edition::has("http.finish_writes");
     workers_[i]->screened = handler_.target<internal::ScreenedHandler>();
   }
 }

@@ -3,7 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/model.h"
 #include "skerry/http/with_status.h"
 #include "skerry/testing/http.h"
@@ -205,23 +204,18 @@ struct Signup {
 };
 BOOST_DESCRIBE_STRUCT(Signup, (), (v, news, email, note))
 
-TEST(Typed, the_edition_reads_parameters_as_common_clients_send_them) {
+TEST(Typed, reads_parameters_as_common_clients_send_them) {
   Routes routes;
   routes.get("/", [](FromQuery<Signup> query) -> Task<Signup> { co_return *query; });
-  EXPECT_EQ(send_request(routes, "GET", "/?v[]=1").body.bytes(), R"({"v":[]})");
-  EXPECT_EQ(send_request(routes, "GET", "/?email=").status, 400);
-  const edition::Scoped edition;
   EXPECT_EQ(send_request(routes, "GET", "/?v[]=1&v%5B%5D=2&news=True&email=&note=").body.bytes(),
             R"({"v":[1,2],"news":true,"note":""})");
   EXPECT_EQ(send_request(routes, "GET", "/?news=off").body.bytes(), R"({"v":[],"news":false})");
   EXPECT_EQ(send_request(routes, "GET", "/?news=2").status, 400);
 }
 
-TEST(Typed, the_edition_refuses_different_values_for_one_member_of_a_query) {
+TEST(Typed, refuses_different_values_for_one_member_of_a_query) {
   Routes routes;
   routes.get("/", [](FromQuery<Signup> query) -> Task<Signup> { co_return *query; });
-  EXPECT_EQ(send_request(routes, "GET", "/?note=a&note=b").body.bytes(), R"({"v":[],"note":"a"})");
-  const edition::Scoped edition;
   const Response refused = send_request(routes, "GET", "/?note=a&v=1&note=b");
   EXPECT_EQ(refused.status, 400);
   EXPECT_TRUE(refused.body.bytes().contains("note: expected one value")) << refused.body.bytes();
@@ -229,12 +223,10 @@ TEST(Typed, the_edition_refuses_different_values_for_one_member_of_a_query) {
             R"({"v":[1,2],"note":"a"})");
 }
 
-TEST(Typed, the_edition_redirects_a_path_that_differs_in_its_final_slash) {
+TEST(Typed, redirects_a_path_that_differs_in_its_final_slash) {
   Routes routes;
   routes.post("/shop/items/", []() -> Task<> { co_return; });
   routes.get("/{name}", []() -> Task<> { co_return; });
-  EXPECT_EQ(send_request(routes, "POST", "/shop/items").status, 404);
-  const edition::Scoped edition;
   const Response moved = send_request(routes, "POST", "/shop/items?a=1");
   EXPECT_EQ(moved.status, 308);
   EXPECT_EQ(header(moved, "location"), "./items/?a=1");

@@ -61,7 +61,7 @@ Task<WebSocket> open_client_socket(Uri url, WebSocketClientOptions options) {
   internal::UpgradeAnswer answer = co_await ask_to_upgrade(std::move(head), &options);
   internal::RefusedCalls::note(answer.response.status);
   Result<internal::WebSocketAgreement> agreed = internal::read_answer(answer.response, key, options);
-  if (!agreed && internal::SystemBoundary::hides_errors_of(url.authority())) {
+  if (!agreed && internal::SystemBoundary::is_outside(url.authority())) {
     co_return internal::as_outside_error(std::move(agreed).error(), url.authority());
   }
   internal::WebSocketAgreement agreement = co_await std::move(agreed);

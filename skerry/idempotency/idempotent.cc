@@ -2,7 +2,6 @@
 #include "skerry/idempotency/idempotent.h"
 
 #include <algorithm>
-#include <atomic>
 #include <exception>
 #include <functional>
 #include <limits>
@@ -18,7 +17,6 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/counted_body.h"
@@ -31,7 +29,6 @@
 #include "skerry/idempotency/storage/tenant_marks.h"
 #include "skerry/resilience/retry.h"
 #include "skerry/resilience/retry_after.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::http {
 namespace {
@@ -76,7 +73,7 @@ std::string digest_of_parts(const Request& request, std::string_view body) {
   const Result<ParameterizedValue> type = ParameterizedValue::parse(request.headers.get("content-type").value_or(""));
   const std::string_view boundary =
       type && type->value.starts_with("multipart/") ? type->get("boundary").value_or("") : "";
-  if (boundary.empty() || boundary.size() > kMaxBoundaryBytes || !edition::has("idempotency.form_parts")) return {};
+  if (boundary.empty() || boundary.size() > kMaxBoundaryBytes) return {};
   const std::string delimiter = fmt::format("\r\n--{}", boundary);
   if (!body.starts_with(delimiter.substr(2))) return {};
   body.remove_prefix(delimiter.size() - 2);
@@ -189,7 +186,7 @@ class IdempotentRequests {
     if (body.empty() && had_body(request)) {
       co_return Error::internal("{}: {}", request.route, kBodyWasRead).as_server_fault();
     }
-    // A key that was stored without the edition has the fingerprint of the bytes.
+    // A stored key of a form may also have the fingerprint of the bytes.
     const std::string of_bytes =
         fingerprint_of(request, digest_of({request.method, request.target, body}), attempt.caller);
     const std::string parts = digest_of_parts(request, body);
@@ -264,19 +261,12 @@ class IdempotentRequests {
     return fingerprint;
   }
 
-  bool is_for_another_tenant(const KeyRow& row, const Attempt& attempt) {
+  static bool is_for_another_tenant(const KeyRow& row, const Attempt& attempt) {
     const std::optional<TenantMarks> first = TenantMarks::in_attempt(row.attempt);
     const std::optional<TenantMarks> again = TenantMarks::in_attempt(attempt.id);
     if (!first || !again) return false;
     if (first->fields != again->fields) return true;
-    if (first->host == again->host || first->host.empty() || again->host.empty()) return false;
-    if (edition::has("idempotency.host")) return true;
-    if (!has_warned_of_hosts_.exchange(true)) {
-      log::warning(
-          "an Idempotency-Key was repeated under another host name; if the host selects a tenant, set "
-          "IdempotencyOptions::scope or use edition 2027");
-    }
-    return false;
+    return first->host != again->host && !first->host.empty() && !again->host.empty();
   }
 
   Task<> check_room(std::string caller) {
@@ -332,7 +322,6 @@ class IdempotentRequests {
   const IdempotencyOptions options_;
   const std::chrono::milliseconds lease_;
   idempotency::KeyTable table_;
-  std::atomic<bool> has_warned_of_hosts_ = false;
 };
 
 }  // namespace

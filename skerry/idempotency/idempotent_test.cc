@@ -9,7 +9,6 @@
 #include "skerry/async/sync.h"
 #include "skerry/auth/caller.h"
 #include "skerry/auth/identity_headers.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/grpc/client.h"
 #include "skerry/grpc/local.h"
 #include "skerry/grpc/testing/echo_service.h"
@@ -167,7 +166,7 @@ TEST_F(Idempotent, another_instance_replays_status_headers_and_body) {
   EXPECT_EQ(runs, 1);
 }
 
-TEST_F(Idempotent, in_the_edition_an_upload_may_be_repeated_with_another_boundary) {
+TEST_F(Idempotent, an_upload_may_be_repeated_with_another_boundary) {
   const auto upload = [](std::string key, std::string_view boundary, std::string_view content) {
     return Call{.body = fmt::format("--{0}\r\nContent-Disposition: form-data; name=f\r\n\r\n{1}\r\n--{0}--\r\n",
                                     boundary, content),
@@ -175,13 +174,14 @@ TEST_F(Idempotent, in_the_edition_an_upload_may_be_repeated_with_another_boundar
                 .type = fmt::format("multipart/form-data; boundary={}", boundary)};
   };
   run({}, [&]() -> Task<> {
-    co_await expect(upload("old", "a", "x"), 201, "run:1");
-    co_await expect(upload("old", "b", "x"), 422);
-    const edition::Scoped edition;
-    co_await expect(upload("old", "a", "x"), 201, "run:1");
-    co_await expect(upload("new", "a", "x"), 201, "run:2");
-    co_await expect(upload("new", "bb", "x"), 201, "run:2");
-    co_await expect(upload("new", "bb", "y"), 422);
+    co_await expect(upload("k", "a", "x"), 201, "run:1");
+    co_await expect(upload("k", "bb", "x"), 201, "run:1");
+    co_await expect(upload("k", "bb", "y"), 422);
+    // A stored fingerprint may be that of the bytes, as for a body that is no form.
+    Call bytes = upload("bytes", "a", "x");
+    bytes.type = "text/plain";
+    co_await expect(bytes, 201, "run:2");
+    co_await expect(upload("bytes", "a", "x"), 201, "run:2");
   });
 }
 
@@ -439,17 +439,14 @@ TEST_F(Idempotent, response_is_not_replayed_for_another_tenant) {
         co_return (co_await testing::call_handler(instances[0].handler(), std::move(request))).status;
       });
   run({}, [&]() -> Task<> {
-    const edition::Scoped released(edition::Edition::kNone);
     EXPECT_EQ(co_await post("x-tenant-id", "a"), 201);
     EXPECT_EQ(co_await post("x-tenant-id", "b"), 422);
     EXPECT_EQ(co_await post("x-skerry-auth-claims", "orgId=a&exp=1"), 201);
     EXPECT_EQ(co_await post("x-skerry-auth-claims", "orgId=a&exp=2"), 201);
     EXPECT_EQ(co_await post("x-skerry-auth-claims", "orgId=b&exp=1"), 422);
-    for (const char* name : {"x-request-id", "x-forwarded-host"}) {
-      EXPECT_EQ(co_await post(name, "a.test"), 201);
-      EXPECT_EQ(co_await post(name, "b.test"), 201);
-    }
-    const edition::Scoped latest;
+    EXPECT_EQ(co_await post("x-request-id", "a"), 201);
+    EXPECT_EQ(co_await post("x-request-id", "b"), 201);
+    EXPECT_EQ(co_await post("x-forwarded-host", "a.test"), 201);
     EXPECT_EQ(co_await post("x-forwarded-host", "b.test"), 422);
     EXPECT_EQ(co_await post("x-forwarded-host", "A.test:443"), 201);
     // As release 0.2 stores it.

@@ -10,7 +10,6 @@
 
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/model.h"
 #include "skerry/http/compress.h"
 #include "skerry/http/http_error.h"
@@ -343,28 +342,24 @@ TEST_F(Api, own_code_sees_a_refusal) {
   EXPECT_EQ(http::status_of(run(api->find<Charge>("/c")).error()), 402);
 }
 
-TEST_F(Api, end_user_sees_nothing_of_a_refusal_in_any_edition) {
-  for (const edition::Edition chosen : {edition::Edition::kNone, edition::kLatest}) {
-    const edition::Scoped selected(chosen);
-    ::testing::internal::CaptureStdout();
-    start();
-    std::string statuses;
-    std::string bodies;
-    for (const int status : {200, 302, 400, 401, 404, 429, 499, 500, 503}) {
-      partner.answer(status, R"({"error":{"code":"NOT_FOUND","message":"account 42"},"cents":"account 42"})");
-      const http::Response response = shop->get("/front");
-      statuses += fmt::format("{} ", response.status);
-      bodies += response.body.bytes();
-    }
-    api.reset();
-    shop.reset();
-    const std::string logged = ::testing::internal::GetCapturedStdout();
-    EXPECT_EQ(statuses, "500 500 500 500 500 503 500 500 503 ");
-    EXPECT_FALSE(has(bodies, "account 42"));
-    EXPECT_FALSE(has(bodies, "/v1"));
-    EXPECT_TRUE(has(logged, "account 42"));
-    EXPECT_FALSE(has(logged, "SKERRY_INTERNAL_HOSTS"));
+TEST_F(Api, end_user_sees_nothing_of_a_refusal) {
+  ::testing::internal::CaptureStdout();
+  start();
+  std::string statuses;
+  std::string bodies;
+  for (const int status : {200, 302, 400, 401, 404, 429, 499, 500, 503}) {
+    partner.answer(status, R"({"error":{"code":"NOT_FOUND","message":"account 42"},"cents":"account 42"})");
+    const http::Response response = shop->get("/front");
+    statuses += fmt::format("{} ", response.status);
+    bodies += response.body.bytes();
   }
+  api.reset();
+  shop.reset();
+  const std::string logged = ::testing::internal::GetCapturedStdout();
+  EXPECT_EQ(statuses, "500 500 500 500 500 503 500 500 503 ");
+  EXPECT_FALSE(has(bodies, "account 42"));
+  EXPECT_FALSE(has(bodies, "/v1"));
+  EXPECT_TRUE(has(logged, "account 42"));
 }
 
 TEST_F(Api, key_is_in_no_log_or_span_even_if_the_partner_quotes_it) {

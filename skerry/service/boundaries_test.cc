@@ -16,7 +16,6 @@
 #include "skerry/auth/guard.h"
 #include "skerry/auth/identity_headers.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/model.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/testing/echo_service.h"
@@ -40,8 +39,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// One service on one worker, which calls itself by its address. The parameter says whether it has the edition.
-class Boundaries : public ::testing::TestWithParam<bool> {
+/// One service on one worker, which calls itself by its address.
+class Boundaries : public ::testing::Test {
  protected:
   struct Log final : telemetry::LogSink {
     void write(std::string_view line) override {
@@ -100,13 +99,10 @@ class Boundaries : public ::testing::TestWithParam<bool> {
     });
   }
 
-  const bool in_edition = GetParam();
-  const edition::Scoped selected{in_edition ? edition::kLatest : edition::Edition::kNone};
   std::shared_ptr<testing::EchoImplementation> echo = std::make_shared<testing::EchoImplementation>();
   std::unique_ptr<Service> app;
   Log* lines = nullptr;
 };
-INSTANTIATE_TEST_SUITE_P(Edition, Boundaries, ::testing::Bool());
 
 TEST(InternalHosts, are_service_names_and_the_listed_ones) {
   const auto hosts = http::internal::InternalHosts::parse("*.Corp.test, ::1,pay.test").value();
@@ -119,36 +115,34 @@ TEST(InternalHosts, are_service_names_and_the_listed_ones) {
   EXPECT_FALSE(http::internal::InternalHosts::parse("pay.test:443"));
 }
 
-TEST_P(Boundaries, outside_http_error_goes_to_the_log_and_not_to_the_client) {
+TEST_F(Boundaries, outside_http_error_goes_to_the_log_and_not_to_the_client) {
   create();
   add_partner();
   run([this]() -> Task<> {
     for (const int status : {400, 401, 403, 404, 409, 429, 499, 500, 501, 503}) {
       const std::string seen = co_await fetch(fmt::format("/front/{}", status));
       const int general = status == 429 || status == 503 ? 503 : 500;
-      EXPECT_EQ(std::stoi(seen), in_edition ? general : status) << status;
-      EXPECT_EQ(seen.contains("our-key"), !in_edition) << seen;
+      EXPECT_EQ(std::stoi(seen), general) << status;
+      EXPECT_FALSE(seen.contains("our-key")) << seen;
     }
     const auto missing = co_await http::get_json<std::string>(app->http_client(), url("/partner/404")).result();
     EXPECT_EQ(missing.error().code(), Code::kNotFound);
     EXPECT_EQ(missing.error().message(), "our-key is bad");
   });
-  EXPECT_EQ(has_logged("UNAUTHENTICATED: our-key is bad"), in_edition);
-  EXPECT_EQ(has_logged("CANCELLED: our-key is bad"), in_edition);
-  EXPECT_EQ(has_logged("SKERRY_INTERNAL_HOSTS"), !in_edition);
+  EXPECT_TRUE(has_logged("UNAUTHENTICATED: our-key is bad"));
+  EXPECT_TRUE(has_logged("CANCELLED: our-key is bad"));
 }
 
-TEST_P(Boundaries, internal_error_is_passed_on_but_an_oversized_answer_never_blames_the_client) {
+TEST_F(Boundaries, internal_error_is_passed_on_but_an_oversized_answer_never_blames_the_client) {
   create({{"SKERRY_INTERNAL_HOSTS", "127.0.0.1"}});
   add_partner();
   run([this]() -> Task<> {
     EXPECT_EQ(std::stoi(co_await fetch("/front/404")), 404);
     EXPECT_EQ(std::stoi(co_await fetch("/front/200")), 503);
   });
-  EXPECT_FALSE(has_logged("SKERRY_INTERNAL_HOSTS"));
 }
 
-TEST_P(Boundaries, refused_websocket_and_oversized_download_do_not_blame_the_client) {
+TEST_F(Boundaries, refused_websocket_and_oversized_download_do_not_blame_the_client) {
   create();
   app->routes().use(http::compress());
   add_partner();
@@ -160,13 +154,13 @@ TEST_P(Boundaries, refused_websocket_and_oversized_download_do_not_blame_the_cli
     co_return http::text(co_await response.body.read_all(1 << 20));
   });
   run([this]() -> Task<> {
-    EXPECT_EQ(std::stoi(co_await fetch("/socket")), in_edition ? 500 : 401);
+    EXPECT_EQ(std::stoi(co_await fetch("/socket")), 500);
     EXPECT_EQ(std::stoi(co_await fetch("/download/0")), 503);
     EXPECT_EQ(std::stoi(co_await fetch("/download/1000")), 503);
   });
 }
 
-TEST_P(Boundaries, outside_grpc_error_goes_to_the_log_and_not_to_the_client) {
+TEST_F(Boundaries, outside_grpc_error_goes_to_the_log_and_not_to_the_client) {
   create();
   app->get("/front", [this]() -> Task<> {
     testing::EchoRequest request;
@@ -176,13 +170,13 @@ TEST_P(Boundaries, outside_grpc_error_goes_to_the_log_and_not_to_the_client) {
   });
   run([this]() -> Task<> {
     const std::string seen = co_await fetch("/front");
-    EXPECT_EQ(std::stoi(seen), in_edition ? 500 : 403);
-    EXPECT_EQ(seen.contains("our-key"), !in_edition) << seen;
+    EXPECT_EQ(std::stoi(seen), 500);
+    EXPECT_FALSE(seen.contains("our-key")) << seen;
   });
-  EXPECT_EQ(has_logged("our-key is bad"), in_edition);
+  EXPECT_TRUE(has_logged("our-key is bad"));
 }
 
-TEST_P(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_for_the_others) {
+TEST_F(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_for_the_others) {
   const testing::CertificateAuthority known("public");
   const testing::CertificateAuthority own("own");
   const disk::TemporaryDirectory directory;
@@ -197,7 +191,7 @@ TEST_P(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_
     for (const testing::CertificateAuthority* issuer : {&known, &own}) {
       create({{"SKERRY_TLS_CA", own.certificate()}, {"SKERRY_INTERNAL_HOSTS", is_listed ? "127.0.0.1" : ""}});
       app->server_options().tls = net::TlsServer::make({.certificates = {issuer->issue({})}}).value();
-      const bool is_trusted = issuer == (in_edition && !is_listed ? &known : &own);
+      const bool is_trusted = issuer == (!is_listed ? &known : &own);
       run([&]() -> Task<> {
         const auto response = co_await app->http_client().get("https://" + app->address() + "/health").result();
         EXPECT_EQ(response.has_value(), is_trusted);
@@ -209,14 +203,14 @@ TEST_P(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_
   }
 }
 
-TEST_P(Boundaries, unreadable_json_fails_only_its_request_or_task) {
+TEST_F(Boundaries, unreadable_json_fails_only_its_request_or_task) {
   create();
   app->get("/price", []() -> Task<http::Response> { co_return http::json(to_json(Decimal{})); });
   run([this]() -> Task<> {
     go([]() -> Task<std::string> { co_return to_json(Decimal{}); });
-    EXPECT_EQ(std::stoi(co_await fetch("/price")), in_edition ? 500 : 200);
+    EXPECT_EQ(std::stoi(co_await fetch("/price")), 500);
   });
-  EXPECT_EQ(has_logged("detached task go failed"), in_edition);
+  EXPECT_TRUE(has_logged("detached task go failed"));
 }
 
 class HangUps : public Boundaries {
@@ -263,9 +257,8 @@ class HangUps : public Boundaries {
   Event proceed;
   bool has_finished = false;
 };
-INSTANTIATE_TEST_SUITE_P(Edition, HangUps, ::testing::Bool());
 
-TEST_P(HangUps, write_finishes_and_read_is_cancelled) {
+TEST_F(HangUps, write_finishes_and_read_is_cancelled) {
   create_waiting("5m");
   run([this]() -> Task<> {
     for (const http::Protocol protocol : {http::Protocol::kHttp1, http::Protocol::kHttp2}) {
@@ -277,19 +270,18 @@ TEST_P(HangUps, write_finishes_and_read_is_cancelled) {
                                                  {"POST", "/skerry.testing.EchoService/Look", false},
                                                  {"POST", "/skerry.testing.EchoService/Expand", false}}) {
         co_await hang_up(protocol, method, path, std::string_view(path) == "/work" ? "text/plain" : type);
-        if (writes && in_edition) {
+        if (writes) {
           co_await fetch("/health");
           proceed.set();
         }
         co_await ended();
-        EXPECT_EQ(has_finished, writes && in_edition) << method << path << type;
+        EXPECT_EQ(has_finished, writes) << method << path << type;
       }
     }
   });
-  EXPECT_EQ(has_logged("a client hung up"), !in_edition);
 }
 
-TEST_P(HangUps, write_ends_at_its_deadline) {
+TEST_F(HangUps, write_ends_at_its_deadline) {
   create_waiting("5m");
   run([this]() -> Task<> {
     co_await hang_up(http::Protocol::kHttp2, "POST", "/limited");
@@ -297,16 +289,16 @@ TEST_P(HangUps, write_ends_at_its_deadline) {
   });
 }
 
-TEST_P(HangUps, write_without_a_deadline_ends_after_the_drain_timeout) {
+TEST_F(HangUps, write_without_a_deadline_ends_after_the_drain_timeout) {
   create_waiting("10ms");
   run([this]() -> Task<> {
     co_await hang_up(http::Protocol::kHttp2, "POST", "/work");
     co_await ended();
   });
-  EXPECT_EQ(has_logged("outlasted the drain timeout"), in_edition);
+  EXPECT_TRUE(has_logged("outlasted the drain timeout"));
 }
 
-TEST_P(HangUps, only_a_limited_number_of_writes_go_on) {
+TEST_F(HangUps, only_a_limited_number_of_writes_go_on) {
   constexpr int kLimit = 1024;
   constexpr int kClients = 11;
   constexpr int kStreams = 100;
@@ -330,15 +322,15 @@ TEST_P(HangUps, only_a_limited_number_of_writes_go_on) {
       }
       co_await testing::eventually([&] { return running == kClients * kStreams; });
     }
-    co_await testing::eventually([&] { return running <= (in_edition ? kLimit : 0); });
+    co_await testing::eventually([&] { return running <= kLimit; });
     proceed.set();
     co_await testing::eventually([&] { return running == 0; });
   });
-  EXPECT_EQ(finished, in_edition ? kLimit : 0);
-  EXPECT_EQ(has_logged("too many others run without a client"), in_edition);
+  EXPECT_EQ(finished, kLimit);
+  EXPECT_TRUE(has_logged("too many others run without a client"));
 }
 
-TEST_P(HangUps, write_does_not_outlive_its_runtime) {
+TEST_F(HangUps, write_does_not_outlive_its_runtime) {
   const http::Handler write([this](http::Request) -> Task<http::Response> {
     (void)co_await with_timeout(20s, work()).result();
     has_finished = true;
@@ -358,16 +350,16 @@ TEST_P(HangUps, write_does_not_outlive_its_runtime) {
   EXPECT_FALSE(has_finished);
 }
 
-TEST_P(HangUps, stop_waits_for_a_write_only_once) {
+TEST_F(HangUps, stop_waits_for_a_write_only_once) {
   create_waiting("10ms");
   app->background("client", [this]() -> Task<> {
     (void)co_await app->http_client().post(url("/work"), "", "text/plain").result();
   });
   run([this]() -> Task<> { co_await started.wait(); });
-  EXPECT_EQ(has_logged("because the service stopped"), in_edition);
+  EXPECT_TRUE(has_logged("because the service stopped"));
 }
 
-TEST_P(Boundaries, every_guard_of_the_routes_checks_native_grpc_whatever_interceptors_there_are) {
+TEST_F(Boundaries, every_guard_of_the_routes_checks_native_grpc_whatever_interceptors_there_are) {
   create();
   const auto users = std::make_shared<auth::GatewayAuthenticator>();
   app->routes().use(auth::Guard(users).middleware());
@@ -385,17 +377,16 @@ TEST_P(Boundaries, every_guard_of_the_routes_checks_native_grpc_whatever_interce
   };
   run([&]() -> Task<> {
     for (const char* path : {"/skerry.testing.EchoService/Echo", "/skerry.testing.EchoService/Chat"}) {
-      EXPECT_EQ(co_await status(url(path), ""), in_edition ? "16" : "0");
-      EXPECT_EQ(co_await status(url(path), "ada"), in_edition ? "7" : "0");
+      EXPECT_EQ(co_await status(url(path), ""), "16");
+      EXPECT_EQ(co_await status(url(path), "ada"), "7");
       EXPECT_EQ(co_await status(url(path), "admin"), "0");
     }
     EXPECT_EQ(co_await status(url("/grpc.health.v1.Health/Check"), ""), "0");
   });
-  EXPECT_EQ(echo->started(), in_edition ? 2 : 6);
-  EXPECT_EQ(has_logged("does not protect native gRPC"), !in_edition);
+  EXPECT_EQ(echo->started(), 2);
 }
 
-TEST_P(Boundaries, own_middleware_may_refuse_native_grpc_and_http_limits_do_not) {
+TEST_F(Boundaries, own_middleware_may_refuse_native_grpc_and_http_limits_do_not) {
   const auth::Guard guard(std::make_shared<auth::GatewayAuthenticator>());
   for (const std::string_view own : {"none", "admits", "wraps", "answers"}) {
     create();
@@ -414,10 +405,9 @@ TEST_P(Boundaries, own_middleware_may_refuse_native_grpc_and_http_limits_do_not)
     }
     run([&]() -> Task<> {
       const auto echoed = co_await remote()->Echo({}).result();
-      EXPECT_EQ(echoed.has_value(), !in_edition || own == "none" || own == "admits") << own;
+      EXPECT_EQ(echoed.has_value(), own == "none" || own == "admits") << own;
       EXPECT_TRUE(echoed || echoed.error().code() == Code::kUnauthenticated) << own;
     });
-    EXPECT_EQ(has_logged("does not protect native gRPC"), !in_edition && own != "none") << own;
   }
 }
 
@@ -444,9 +434,8 @@ class Peers : public Boundaries {
 
   const testing::CertificateAuthority authority;
 };
-INSTANTIATE_TEST_SUITE_P(Edition, Peers, ::testing::Bool());
 
-TEST_P(Peers, only_the_gateway_and_listed_services_name_the_user) {
+TEST_F(Peers, only_the_gateway_and_listed_services_name_the_user) {
   for (const bool has_list : {false, true}) {
     create(mutual_tls_and("SKERRY_AUTH_HEADERS_FROM", has_list ? "gateway, order" : ""));
     app->post("/who", [](http::Request request) -> Task<http::Response> {
@@ -454,14 +443,14 @@ TEST_P(Peers, only_the_gateway_and_listed_services_name_the_user) {
     });
     run([&]() -> Task<> {
       EXPECT_EQ(co_await post_as("gateway", "/who"), "ada");
-      EXPECT_EQ(co_await post_as("order", "/who"), has_list || !in_edition ? "ada" : "");
-      EXPECT_EQ(co_await post_as("mailer", "/who"), has_list || in_edition ? "" : "ada");
+      EXPECT_EQ(co_await post_as("order", "/who"), has_list ? "ada" : "");
+      EXPECT_EQ(co_await post_as("mailer", "/who"), "");
     });
     EXPECT_TRUE(has_logged("SKERRY_AUTH_HEADERS_FROM"));
   }
 }
 
-TEST_P(Peers, method_field_does_not_get_a_proxied_request_around_a_policy) {
+TEST_F(Peers, method_field_does_not_get_a_proxied_request_around_a_policy) {
   create(
       mutual_tls_and("SKERRY_ALLOWED_CALLERS",
                      R"([{"from":["*"],"methods":["POST","PUT"]},{"from":["spiffe://test/service/admin"]}])"),

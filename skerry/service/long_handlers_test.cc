@@ -4,7 +4,6 @@
 
 #include "skerry/async/internal/worker_name.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/compute/testing/helpers.h"
 #include "skerry/grpc/pipe.h"
 #include "skerry/grpc/testing/echo_service.h"
@@ -113,7 +112,6 @@ class LongHandlers : public ::testing::Test {
     });
   }
 
-  const edition::Scoped edition_;
   const std::shared_ptr<LongEcho> echo_ = std::make_shared<LongEcho>();
   std::atomic<int> calls_ = 0;
   std::atomic<bool> is_free_ = false;
@@ -145,12 +143,6 @@ TEST_F(LongHandlers, one_channel_gives_each_of_8_and_64_workers_its_share) {
       EXPECT_TRUE(service_->get("/metrics").body.bytes().contains("worker_busy_seconds_total{worker=\"" + worker));
     }
   }
-}
-
-TEST_F(LongHandlers, stay_where_they_are_without_the_edition) {
-  const edition::Scoped released(edition::Edition::kNone);
-  start_echo();
-  for (int i = 0; i < 3; ++i) EXPECT_TRUE(service_->call(&EchoService::Echo, {})->text().starts_with("worker"));
 }
 
 TEST_F(LongHandlers, hold_up_no_other_call_and_a_cancelled_one_never_starts) {

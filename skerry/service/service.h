@@ -388,7 +388,7 @@ class Service {
   /// returns 1. `task_name` appears in logs.
   void background(std::string task_name, std::function<Task<>()> task);
 
-  /// Adds a condition to /ready. The condition is false until the returned handle is set to true. In edition 2027, the
+  /// Adds a condition to /ready. The condition is false until the returned handle is set to true. The
   /// gateway and other services send the instance nothing while a condition is false.
   Live<bool> readiness(std::string condition);
 

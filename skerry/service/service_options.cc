@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/version.h"
 #include "skerry/config/internal/centre_url.h"
@@ -58,7 +57,7 @@ struct OptionTexts {
   std::vector<std::string> kafka_properties;
   std::string require_config;
   std::string config_centre;
-  std::string shed_load;
+  std::string shed_load = "100ms";
 };
 
 struct OptionName {
@@ -88,7 +87,7 @@ constexpr OptionName kOptions[] = {
     {"--tls-client-ca", "SKERRY_TLS_CLIENT_CA", "Require client certificates signed by these CAs (PEM)",
      &OptionTexts::tls_client_ca},
     {"--tls-ca", "SKERRY_TLS_CA", "Call services over TLS, trusting these CAs (PEM)", &OptionTexts::tls_ca},
-    {"--workers", "SKERRY_WORKERS", "Number of worker threads; 0 means one per CPU, in edition 2027 within the quota",
+    {"--workers", "SKERRY_WORKERS", "Number of worker threads; 0 means one per CPU, within the cgroup's quota",
      &OptionTexts::workers},
     {"--log-level", "SKERRY_LOG_LEVEL", "debug, info, warning or error", &OptionTexts::log_level},
     {"--log-format", "SKERRY_LOG_FORMAT", "json, or ecs for the Elastic Common Schema", &OptionTexts::log_format},
@@ -110,7 +109,7 @@ constexpr OptionName kOptions[] = {
      &OptionTexts::metadata},
     {"--check", "SKERRY_CHECK", "Health check of this instance: http, http:/PATH, tcp or grpc", &OptionTexts::check},
     {"--shed-load", "SKERRY_SHED_LOAD",
-     "Reject requests that would wait longer than this for a worker or the database, such as 100ms; or 'none'",
+     "Reject requests that would wait longer than this for a worker or the database; or 'none'",
      &OptionTexts::shed_load},
 };
 
@@ -131,9 +130,9 @@ Result<unsigned> workers_option(const std::string& text) {
 
 Result<bool> require_config_option(const OptionTexts& texts) {
   const bool has_centre = texts.etcd != kNone || config::internal::is_other_centre(texts.config_centre);
-  std::string_view text = texts.require_config;
-  if (text.empty() && has_centre) text = edition::default_of("SKERRY_REQUIRE_CONFIG").value_or("");
-  if (text.empty() || text == "false" || text == "0") return false;
+  const std::string_view text = texts.require_config;
+  if (text.empty()) return has_centre;
+  if (text == "false" || text == "0") return false;
   if (text != "true" && text != "1") {
     return fail(Error::invalid_argument("--require-config: expected true or false, got '{}'", text));
   }
@@ -156,7 +155,6 @@ std::string url_option(const std::string& text) { return text == kNone ? std::st
 // address. Nothing else listens on the pod's loopback interface. Whoever chooses the address keeps the usual defaults.
 OptionTexts default_texts(std::span<const char* const> arguments, const ReadEnvironment& environment) {
   OptionTexts texts;
-  texts.shed_load = edition::default_of("SKERRY_SHED_LOAD").value_or("");
   const auto is_listen = [](std::string_view word) { return word == "--listen" || word.starts_with("--listen="); };
   if (std::ranges::any_of(arguments, is_listen) || !environment("SKERRY_LISTEN").value_or("").empty()) return texts;
   const std::string port = environment("PORT").value_or("");
@@ -255,8 +253,9 @@ Result<ServiceOptions> read_service_options(const std::string& service, int argc
   texts.cache_directory = environment("SKERRY_CACHE_DIRECTORY").value_or("");
   texts.config_centre = environment(config::internal::kCentreVariable).value_or("");
   texts.require_config = environment("SKERRY_REQUIRE_CONFIG").value_or("");
-  parser.add_flag("--require-config{true}", texts.require_config,
-                  "Wait at startup until the configuration from the registry is known [SKERRY_REQUIRE_CONFIG]");
+  parser.add_flag(
+      "--require-config{true}", texts.require_config,
+      "With a registry, the start waits for the configuration unless this is false [SKERRY_REQUIRE_CONFIG]");
   parser.allow_extras(others != nullptr);
   try {
     parser.parse(argc, argv);

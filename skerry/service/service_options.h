@@ -14,7 +14,7 @@
 //   --tls-key FILE   SKERRY_TLS_KEY
 //   --tls-client-ca FILE  SKERRY_TLS_CLIENT_CA      requires client certificates signed by these CAs
 //   --tls-ca FILE    SKERRY_TLS_CA                  calls other services over TLS, trusting these CAs
-//   --workers N      SKERRY_WORKERS                 one per CPU; in edition 2027, within the cgroup's quota
+//   --workers N      SKERRY_WORKERS                 one per CPU, within the cgroup's quota
 //   --log-level L    SKERRY_LOG_LEVEL               info
 //   --log-format F   SKERRY_LOG_FORMAT              json; "ecs": the Elastic Common Schema
 //   --drain-delay D  SKERRY_DRAIN_DELAY             100ms with a registry: keeps serving this long after SIGTERM
@@ -34,8 +34,8 @@
 //   --tags A,B       SKERRY_TAGS
 //   --metadata K=V,K=V    SKERRY_METADATA
 //   --check KIND     SKERRY_CHECK                   none; http, tcp or grpc (docs/operate/discovery.md)
-//   --require-config SKERRY_REQUIRE_CONFIG          off; on: does not start without its documents or copies of them
-//   --shed-load D    SKERRY_SHED_LOAD               none; 100ms: rejects the requests that would wait longer
+//   --require-config SKERRY_REQUIRE_CONFIG          on with a registry: the start waits for its documents or copies of them
+//   --shed-load D    SKERRY_SHED_LOAD               100ms; rejects the requests that would wait longer; or none
 //
 // A service with a database also has --migrate-only, --migration-status, --migration-baseline and --no-migrate; see
 // docs/build/migrations.md. --describe prints what the program uses, as JSON (docs/build/services.md).

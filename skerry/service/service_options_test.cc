@@ -8,7 +8,6 @@
 #include <map>
 #include <vector>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/disk/temporary_directory.h"
 
 namespace skerry {
@@ -43,9 +42,11 @@ TEST(ServiceOptions, keep_their_caches_in_the_data_directory_unless_a_variable_n
   EXPECT_EQ(read_options({"--data", "/data"}, {{"SKERRY_CACHE_DIRECTORY", "/tmp"}}).options->cache_directory, "/tmp");
 }
 
-TEST(ServiceOptions, require_the_configuration_only_on_request) {
+TEST(ServiceOptions, require_the_configuration_of_a_registry_unless_told_otherwise) {
   const Variables on{{"SKERRY_REQUIRE_CONFIG", "true"}};
-  EXPECT_FALSE(read_options({}).options->require_config);
+  EXPECT_TRUE(read_options({}).options->require_config);
+  EXPECT_FALSE(read_options({"--etcd", "none"}).options.value().require_config);
+  EXPECT_FALSE(read_options({}, {{"SKERRY_REQUIRE_CONFIG", "false"}}).options->require_config);
   EXPECT_TRUE(read_options({"--require-config"}).options->require_config);
   EXPECT_TRUE(read_options({}, on).options->require_config);
   EXPECT_FALSE(read_options({"--require-config=false"}, on).options->require_config);
@@ -54,10 +55,10 @@ TEST(ServiceOptions, require_the_configuration_only_on_request) {
   EXPECT_EQ(refusal_of({"--etcd", "none"}, on), "--require-config: needs a registry; set --etcd");
 }
 
-TEST(ServiceOptions, shed_load_only_on_request) {
-  const Variables on{{"SKERRY_SHED_LOAD", "100ms"}};
-  EXPECT_FALSE(read_options({}).options->shed_load);
-  EXPECT_EQ(read_options({}, on).options->shed_load, std::chrono::milliseconds(100));
+TEST(ServiceOptions, shed_load_unless_told_otherwise) {
+  const Variables on{{"SKERRY_SHED_LOAD", "250ms"}};
+  EXPECT_EQ(read_options({}).options->shed_load, std::chrono::milliseconds(100));
+  EXPECT_EQ(read_options({}, on).options->shed_load, std::chrono::milliseconds(250));
   EXPECT_FALSE(read_options({"--shed-load", "none"}, on).options->shed_load);
   for (const char* wrong : {"true", "0ms", "2m"}) {
     EXPECT_EQ(refusal_of({"--shed-load", wrong}),
@@ -161,15 +162,6 @@ TEST(ServiceOptions, kafka_properties_come_from_the_file_the_environment_and_fla
   EXPECT_EQ(read.options.value().kafka_properties,
             (Variables{{"a", "file"}, {"b", "variable"}, {"c", "flag"}, {"d", "x,y=z"}}));
   EXPECT_TRUE(refusal_of({"--kafka-property", "no-value"}).contains("--kafka-property"));
-}
-
-TEST(ServiceOptions, the_edition_sheds_load_and_requires_the_configuration_unless_told_otherwise) {
-  const edition::Scoped edition;
-  EXPECT_TRUE(read_options({}).options->require_config);
-  EXPECT_EQ(read_options({}).options->shed_load, std::chrono::milliseconds(100));
-  EXPECT_FALSE(read_options({"--etcd", "none"}).options.value().require_config);
-  EXPECT_FALSE(read_options({}, {{"SKERRY_REQUIRE_CONFIG", "false"}}).options->require_config);
-  EXPECT_FALSE(read_options({"--shed-load", "none"}).options->shed_load);
 }
 
 }  // namespace

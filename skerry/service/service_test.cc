@@ -204,38 +204,6 @@ TEST(Service, a_background_task_that_fails_stops_the_service) {
   EXPECT_EQ(app.run(), 1);
 }
 
-TEST(Service, warns_if_native_grpc_bypasses_the_guard_of_its_routes) {
-  const auth::Guard guard(std::make_shared<auth::CertificateAuthenticator>());
-  for (const std::string_view missing : {"nothing", "interceptor", "methods", "guard"}) {
-    ::testing::internal::CaptureStdout();
-    ::testing::internal::CaptureStderr();
-    {
-      Arguments arguments;
-      Service app("test", arguments.count(), arguments.values());
-      if (missing != "guard") app.routes().use(guard.middleware());
-      if (missing != "methods") app.serve<EchoService>(std::make_shared<EchoImplementation>());
-      if (missing == "nothing") app.add_interceptor(guard.interceptor());
-      app.background("stop", []() -> Task<> {
-        ask_to_stop();
-        co_await sleep(1h);
-      });
-      EXPECT_EQ(app.run(), 0);
-    }
-    const std::string output = ::testing::internal::GetCapturedStdout() + ::testing::internal::GetCapturedStderr();
-    EXPECT_EQ(output.contains("does not protect native gRPC"), missing == "interceptor") << missing << output;
-  }
-}
-
-TEST(Service, with_broken_routes_rejected_native_grpc_cannot_bypass_the_guard) {
-  Arguments arguments;
-  Service app("test", arguments.count(), arguments.values());
-  app.routes().reject_broken_routes();
-  app.routes().use(auth::Guard(std::make_shared<auth::CertificateAuthenticator>()).middleware());
-  app.serve<EchoService>(std::make_shared<EchoImplementation>());
-  app.on_start([]() -> Task<> { co_await Error::internal("it has started"); });
-  EXPECT_EQ(app.run(), 2);
-}
-
 TEST(Service, run_reports_setup_errors) {
   Arguments good;
   Service with_wrong_route("test", good.count(), good.values());

@@ -4,7 +4,6 @@
 #include <boost/json/value.hpp>
 #include <gtest/gtest.h>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/model.h"
 #include "skerry/http/upload.h"
 #include "skerry/testing/test_service.h"
@@ -76,21 +75,18 @@ struct Contact {
 BOOST_DESCRIBE_STRUCT(Contact, (), (email, nick, code, note))
 
 TEST(ServiceOpenApi, says_which_blank_parameters_count_as_absent) {
-  for (const edition::Edition chosen : {edition::Edition::kNone, edition::kLatest}) {
-    const edition::Scoped scoped(chosen);
-    TestService contacts("contacts", [](Service& app) {
-      app.get("/contacts", [](http::FromQuery<Contact> query) -> Task<Contact> { co_return *query; });
-    });
-    const boost::json::value document = parse_json_value(contacts.get("/openapi.json").body.bytes()).value();
-    int absent = 0;
-    for (const boost::json::value& parameter : document.at_pointer("/paths/~1contacts/get/parameters").as_array()) {
-      const std::string name(parameter.at("name").as_string());
-      const bool is_absent = contacts.get("/contacts?" + name + "=").body.bytes() == "{}";
-      EXPECT_EQ(parameter.as_object().contains("allowEmptyValue"), is_absent) << name;
-      absent += is_absent ? 1 : 0;
-    }
-    EXPECT_EQ(absent, chosen == edition::kLatest ? 2 : 0);
+  TestService contacts("contacts", [](Service& app) {
+    app.get("/contacts", [](http::FromQuery<Contact> query) -> Task<Contact> { co_return *query; });
+  });
+  const boost::json::value document = parse_json_value(contacts.get("/openapi.json").body.bytes()).value();
+  int absent = 0;
+  for (const boost::json::value& parameter : document.at_pointer("/paths/~1contacts/get/parameters").as_array()) {
+    const std::string name(parameter.at("name").as_string());
+    const bool is_absent = contacts.get("/contacts?" + name + "=").body.bytes() == "{}";
+    EXPECT_EQ(parameter.as_object().contains("allowEmptyValue"), is_absent) << name;
+    absent += is_absent ? 1 : 0;
   }
+  EXPECT_EQ(absent, 2);
 }
 
 TEST(ServiceOpenApi, strict_mode_names_a_misspelled_nested_field) {

@@ -107,7 +107,7 @@ Error local_view(Error error) {
 Error with_origin(Error error, std::string_view target) {
   const auto left = time_left();
   if (error.is_server_fault() || (left && left->count() <= 0)) return error;
-  if (!http::internal::SystemBoundary::hides_errors_of(target)) return error;
+  if (!http::internal::SystemBoundary::is_outside(target)) return error;
   return http::internal::as_outside_error(std::move(error), target);
 }
 

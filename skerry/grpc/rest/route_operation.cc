@@ -5,7 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/internal/parameters.h"
 
@@ -63,7 +62,7 @@ std::string_view default_tag(std::string_view path) {
 /// Whether a blank value counts as absent although the field's rules, and so its schema, would refuse it.
 bool ignores_blank(const http::internal::FieldShape& field) {
   return field.constraints != nullptr && field.shape().kind == http::internal::TypeShape::Kind::kOptional &&
-         http::internal::wants_content(*field.constraints) && edition::has("http.common_parameters");
+         http::internal::wants_content(*field.constraints);
 }
 
 void describe_handler(boost::json::object& operation, const RouteSignature& signature, StructSchemas& structs) {

@@ -86,7 +86,7 @@ void set_content_length(Headers& headers, std::optional<std::uint64_t> size) {
 
 void note_error_response(const Request& request, Response& response) {
   response.headers.remove(kOutsideHeader);
-  if (request.attached<KnownAsOutside>() == nullptr && SystemBoundary::hides_errors_of(request.authority)) {
+  if (request.attached<KnownAsOutside>() == nullptr && SystemBoundary::is_outside(request.authority)) {
     response.headers.add_validated(kOutsideHeader, request.authority);
   }
 }

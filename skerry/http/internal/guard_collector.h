@@ -23,17 +23,10 @@ Middleware no_guard(Middleware middleware) {
                           [](RouteSignature& signature) { signature.provided.emplace_back(typeid(Role)); });
 }
 
-struct PossibleGuards {
-  /// The outermost first. Empty if none may refuse a caller.
-  std::vector<Middleware> chain;
-  /// Whether one of them is known to require a caller.
-  bool is_certain = false;
-};
-
 /// As a route's innermost middleware, receives the possible guards in front of it, and is then removed.
 struct GuardCollector {
-  /// Must be valid while the route is added.
-  PossibleGuards* guards;
+  /// Gets the outermost first, and stays empty if none may refuse a caller. Must be valid while the route is added.
+  std::vector<Middleware>* guards;
 
   Task<Response> operator()(Request&& request, Next next) const { return next(std::move(request)); }
 };

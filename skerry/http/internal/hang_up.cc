@@ -20,7 +20,7 @@ constexpr std::chrono::nanoseconds kMaxDeadlineLead = std::chrono::seconds(1);
 Task<Response> finish_write(std::chrono::milliseconds grace, Handler handler, Request request) {
   const RunningHandler* running = TaskLocal<RunningHandler>::find();
   if (running == nullptr) co_return co_await handler(std::move(request));
-  if (running->worker->finishes_writes) co_await skerry::internal::EndIfCancelled();
+  co_await skerry::internal::EndIfCancelled();
   RunningWrite write(*running->worker, *running->exchange, grace);
   auto outcome = co_await skerry::internal::at_boundary(handler(std::move(request)));
   const bool is_abandoned = write.end(outcome.result ? nullptr : &outcome.result.error(), outcome.by_cancellation);

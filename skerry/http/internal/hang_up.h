@@ -11,7 +11,6 @@
 namespace skerry::http::internal {
 
 /// Lets the handler go on for `grace` after a hang-up. Deadlines and the end of the server's stop still cancel it.
-/// Without the edition, only warns of the first handler that a hang-up cancels.
 Task<Response> finish_write(std::chrono::milliseconds grace, Handler handler, Request request);
 
 /// Undoes finish_write for the running task, whose request has turned out to be a read.

@@ -6,14 +6,10 @@
 #include <shared_mutex>
 #include <utility>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/http/internal/task_local.h"
-#include "skerry/http/server/connection.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/address.h"
 #include "skerry/net/internal/service_tls_client.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::http::internal {
 namespace {
@@ -67,21 +63,12 @@ SystemBoundary::~SystemBoundary() {
   std::erase(boundaries().all, this);
 }
 
-bool SystemBoundary::hides_errors_of(std::string_view authority) {
+bool SystemBoundary::is_outside(std::string_view authority) {
   const std::shared_lock lock(boundaries().mutex);
   const auto found = std::ranges::find(boundaries().all, &telemetry::current(), &SystemBoundary::service_);
   if (found == boundaries().all.end()) return false;
-  SystemBoundary& boundary = **found;
   const Result<Authority> server = Authority::parse(authority);
-  if (server && boundary.hosts_.contains(server->host)) return false;
-  if (edition::has("http.outside_errors")) return true;
-  if (!boundary.has_warned_ && TaskLocal<RunningHandler>::find() != nullptr && !boundary.has_warned_.exchange(true)) {
-    log::warning(
-        "a handler that passes on this host's error shows it to the client; use edition 2027, "
-        "or list the host in SKERRY_INTERNAL_HOSTS if it is yours",
-        {{"host", authority}});
-  }
-  return false;
+  return !server || !(*found)->hosts_.contains(server->host);
 }
 
 // The mark is a cause, which neither travels nor takes part in comparisons.

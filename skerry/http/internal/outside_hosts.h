@@ -5,7 +5,6 @@
 // telemetry says which service makes a call; the platform's servers and tools belong to none, and have no outside.
 #pragma once
 
-#include <atomic>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,7 +19,7 @@ inline constexpr const char* kInternalHostsVariable = "SKERRY_INTERNAL_HOSTS";
 /// The client adds it to an outside host's error response, for error_for_status. No server sends it on.
 inline constexpr std::string_view kOutsideHeader = "x-skerry-outside";
 
-/// Attached to a request whose sender calls as_outside_error itself, whatever the host and the edition.
+/// Attached to a request whose sender calls as_outside_error itself, whatever the host.
 struct KnownAsOutside {};
 
 /// The hosts of a service's own system: names without a dot but localhost, Kubernetes services, and the listed ones.
@@ -42,14 +41,12 @@ class SystemBoundary {
   SystemBoundary(const SystemBoundary&) = delete;
   SystemBoundary& operator=(const SystemBoundary&) = delete;
 
-  /// Whether the running task's client must not see the error that `authority` has answered with. Warns once if only
-  /// the edition is missing for that. Thread-safe.
-  static bool hides_errors_of(std::string_view authority);
+  /// Whether the running task belongs to a service, and `authority` is outside its system. Thread-safe.
+  static bool is_outside(std::string_view authority);
 
  private:
   const telemetry::Telemetry* const service_;
   const InternalHosts hosts_;
-  std::atomic<bool> has_warned_ = false;
 };
 
 /// The handler still sees the code, the message and the details. Its client sees none of them.

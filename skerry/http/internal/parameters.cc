@@ -3,7 +3,6 @@
 
 #include <charconv>
 
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
@@ -19,11 +18,8 @@ bool write_number(std::string_view text, JsonWriter& out) {
   return true;
 }
 
-bool takes_common_forms() { return edition::has("http.common_parameters"); }
-
 /// Returns "true" or "false" for the other spellings of a bool, and any other text as it is.
 std::string_view flag_text(std::string_view text) {
-  if (text == "true" || text == "false" || !takes_common_forms()) return text;
   const std::string word = lower_case(text);
   if (word == "true" || word == "1" || word == "on" || word == "yes") return "true";
   return word == "false" || word == "0" || word == "off" || word == "no" ? "false" : text;
@@ -45,8 +41,8 @@ void write_scalar(std::string_view text, JsonWriter& out) {
 Result<> write_field(const Parameters& parameters, const ParameterField& field, JsonWriter& out) {
   bool found = false;
   for (const auto& [name, text] : parameters) {
-    if (name != field.name && !(field.is_list && is_list_name(name, field) && takes_common_forms())) continue;
-    if (text.empty() && (!field.may_be_empty || (field.wants_content && takes_common_forms()))) continue;
+    if (name != field.name && !(field.is_list && is_list_name(name, field))) continue;
+    if (text.empty() && (!field.may_be_empty || field.wants_content)) continue;
     if (!is_utf8(text)) return fail(invalid_field(field.name, "expected valid UTF-8"));
     if (!found) out.key(field.name);
     if (!found && field.is_list) out.begin_array();
@@ -65,7 +61,7 @@ Result<> write_field(const Parameters& parameters, const ParameterField& field, 
 }  // namespace
 
 Result<> check_single_values(const Parameters& query, std::span<const ParameterField> fields) {
-  if (query.size() < 2 || !edition::has("http.single_parameters")) return {};
+  if (query.size() < 2) return {};
   for (const ParameterField& field : fields) {
     if (field.is_list) continue;
     const std::string* first = nullptr;

@@ -103,7 +103,7 @@ constexpr auto parameter_fields() {
   }(skerry::internal::JsonMembers<T>{});
 }
 
-/// In the edition, fails if a field that is not a list has different values. Forms are exempt, since a checkbox is
+/// Fails if a field that is not a list has different values. Forms are exempt, since a checkbox is
 /// often sent together with a hidden field of its name.
 Result<> check_single_values(const Parameters& query, std::span<const ParameterField> fields);
 

@@ -72,8 +72,7 @@ struct RouteSignature {
   std::vector<std::string> tags;
   bool is_deprecated = false;
 
-  /// Why the route cannot work. A refusal keeps it from being added. A defect is only logged by default, because
-  /// released programs start with it.
+  /// Why the route cannot work. A refusal keeps it from being added, and Routes::check reports a defect.
   std::vector<std::string> refusals;
   std::vector<std::string> defects;
 };

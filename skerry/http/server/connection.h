@@ -67,8 +67,6 @@ struct alignas(64) ServerWorker final : MemoryBudget {
   /// The stop has waited long enough, and cancels what is left.
   bool has_stop_expired = false;
   /// See skerry/http/internal/hang_up.h.
-  bool finishes_writes = false;
-  bool has_warned_of_hang_up = false;
   std::vector<RunningWrite*> abandoned_writes;
   WorkerCounter connection_count;
   WorkerCounter refused_connections;

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "skerry/http/internal/client_error.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::http::internal {
 
@@ -12,9 +11,7 @@ RunningWrite::RunningWrite(ServerWorker& worker, ServerExchange& exchange, std::
     : worker_(worker),
       exchange_(exchange),
       grace_(grace),
-      context_(worker.finishes_writes ? skerry::internal::CancelNode::Link::kShield
-                                      : skerry::internal::CancelNode::Link::kInherit,
-               skerry::internal::Fiber::current()->deadline()) {
+      context_(skerry::internal::CancelNode::Link::kShield, skerry::internal::Fiber::current()->deadline()) {
   exchange_.running_write = this;
 }
 
@@ -28,7 +25,7 @@ RunningWrite::~RunningWrite() {
 void RunningWrite::on_hang_up() {
   if (is_postponed_.exchange(false)) is_read_ = true;
   if (is_read_) return context_.cancel(exchange_.hang_up_cause());
-  if (std::exchange(has_lost_client_, true) || !worker_.finishes_writes) return;
+  if (std::exchange(has_lost_client_, true)) return;
   if (worker_.has_stop_expired) return cut_off("the service stopped");
   if (worker_.abandoned_writes.size() == kMaxAbandonedWrites) {
     worker_.telemetry->count_limit("max_abandoned_writes");
@@ -47,12 +44,6 @@ void RunningWrite::cut_off(const char* reason) {
 bool RunningWrite::end(const Error* error, bool by_cancellation) {
   context_.leave();
   if (!has_lost_client_) return false;
-  if (!worker_.finishes_writes) {
-    if (by_cancellation && !worker_.has_stop_expired && !std::exchange(worker_.has_warned_of_hang_up, true)) {
-      log::warning("a client hung up, which cancelled a handler that may write; edition 2027 lets it finish");
-    }
-    return false;
-  }
   if (by_cancellation) {
     log_failure(
         Error::deadline_exceeded("a writing handler without a client was cancelled, because {}", cut_off_because_)

@@ -21,7 +21,6 @@ inline constexpr const char* kDescribeMark = "@(#) this program answers SKERRY_D
 struct ProgramDescription {
   int skerry_description = 1;
   std::string name = {};
-  std::string edition = {};
   /// False if on_start hooks, which do not run for a description, may add to it.
   bool complete = false;
   /// Why the service would refuse to start, or empty.
@@ -40,7 +39,7 @@ struct ProgramDescription {
   std::vector<std::string> resources = {};
 };
 BOOST_DESCRIBE_STRUCT(ProgramDescription, (),
-                      (skerry_description, name, edition, complete, error, guest, database, migrations, slot, routes,
+                      (skerry_description, name, complete, error, guest, database, migrations, slot, routes,
                        grpc_services, calls, jobs, pools, resources))
 
 }  // namespace skerry::internal

@@ -2,7 +2,6 @@
 #include "skerry/service/lifecycle/identity_screen.h"
 
 #include "skerry/auth/identity_headers.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/internal/header_spelling.h"
 #include "skerry/process/internal/caller_rules.h"
@@ -10,8 +9,7 @@
 
 namespace skerry::internal {
 
-IdentityScreen::IdentityScreen(std::string_view trusted)
-    : removes_(!trusted.empty() || edition::has("auth.headers_from_gateway")) {
+IdentityScreen::IdentityScreen(std::string_view trusted) {
   if (trusted.empty()) trusted = "gateway";
   while (!trusted.empty()) trusted_.emplace_back(trim(take_until(trusted, ',')));
 }
@@ -23,12 +21,10 @@ void IdentityScreen::screen(http::Request& request) {
   http::internal::remove_headers_if(request.headers, [&](std::string_view name) {
     if (!name.starts_with(auth::kIdentityHeaderPrefix)) return false;
     names_user = true;
-    return removes_;
+    return true;
   });
   if (!names_user || has_warned_.exchange(true)) return;
-  log::warning(removes_ ? "removing x-skerry-auth-* headers from a caller that SKERRY_AUTH_HEADERS_FROM does not list"
-                        : "believing x-skerry-auth-* headers from a caller that is not the gateway; set "
-                          "SKERRY_AUTH_HEADERS_FROM, or use edition 2027",
+  log::warning("removing x-skerry-auth-* headers from a caller that SKERRY_AUTH_HEADERS_FROM does not list",
                {{"caller", spiffe_id_of(tls).value_or("")}});
 }
 

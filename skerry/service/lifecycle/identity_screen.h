@@ -16,7 +16,7 @@ inline constexpr const char* kAuthHeadersFromVariable = "SKERRY_AUTH_HEADERS_FRO
 
 class IdentityScreen {
  public:
-  /// `trusted` is the value of the variable. If it is empty, a service without the edition only warns.
+  /// `trusted` is the value of the variable. If it is empty, only the gateway is trusted.
   explicit IdentityScreen(std::string_view trusted);
 
   /// Thread-safe.
@@ -24,7 +24,6 @@ class IdentityScreen {
 
  private:
   std::vector<std::string> trusted_;
-  const bool removes_;
   std::atomic<bool> has_warned_ = false;
 };
 

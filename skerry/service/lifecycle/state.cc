@@ -15,7 +15,6 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
-#include "skerry/auth/internal/guard_interceptors.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
@@ -36,7 +35,6 @@
 #include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/internal/hang_up.h"
 #include "skerry/http/internal/method_field.h"
-#include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/internal/screened_handler.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/internal/certificate_watch.h"
@@ -140,20 +138,20 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
       started_(readiness_.add("started")),
       admin_(service_token_in(variable(kServiceTokenVariable)), variable(kHostAddressVariable).has_value(),
              readiness_) {
-  if (signals_ != nullptr && edition::has("service.unblocked_signals")) signals_->unblock();
+  if (signals_ != nullptr) signals_->unblock();
   net::watch_other_hosts(variable(kHostAddressVariable).value_or(""));
   read_options(arguments);
+  if (Result<> known = edition::check_variable(); !known) refuse_every_mode(std::move(known).error());
   read_message_limit();
   runtime_options_.workers = options_.workers;
-  runtime_options_.control_worker = edition::has("runtime.control_worker") && !is_platform_command();
-  runtime_options_.spare_workers = edition::has("runtime.spare_workers") && !is_platform_command();
+  runtime_options_.control_worker = !is_platform_command();
+  runtime_options_.spare_workers = !is_platform_command();
   description_.guest = guest != nullptr;
   // The watchdog needs a signal.
   if (guest == nullptr) runtime_options_.stall_threshold = kStallThreshold;
   runtime_options_.on_report = [this](const std::string& text) {
     telemetry_->logger().write(telemetry::LogLevel::kWarning, "runtime report", {{"report", text}});
   };
-  routes_.reject_broken_routes(edition::has("service.reject_broken_routes"));
   telemetry::TelemetryOptions telemetry{.service = otlp_.service_name.value_or(name_), .instance = options_.instance};
   telemetry.version = options_.traits.version;
   telemetry.sampling_rule = otlp_.sampling;
@@ -168,7 +166,7 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
   telemetry_ = std::make_unique<telemetry::Telemetry>(otlp_.limits.applied_to(std::move(telemetry)));
   database_options_ = {
       .path = (options_.data / (data_name_ + ".db")).string(), .url = options_.database, .schema = data_name_};
-  // A zone in the URL's options wins over the edition's.
+  // A zone in the URL's options wins over the default.
   if (lower_case(options_.database).contains("timezone%3d")) database_options_.postgres.time_zone.clear();
   if (const std::string text = variable("SKERRY_SLOW_QUERY").value_or(""); !text.empty()) {
     const std::optional<std::chrono::milliseconds> threshold = parse_flag_duration(text);
@@ -642,34 +640,15 @@ discovery::Instance ServiceState::instance() const {
   return entry;
 }
 
-void ServiceState::guard_native_grpc(const http::internal::PossibleGuards& guards) {
+void ServiceState::guard_native_grpc(const std::vector<http::Middleware>& guards) {
   const auto is_own = [](const auto& entry) { return !is_standard_method(entry.definition->method.path); };
-  if (guards.chain.empty() || std::ranges::none_of(grpc_->dispatcher()->methods(), is_own)) return;
-  if (edition::has("grpc.guarded")) {
-    guarded_grpc_ =
-        behind_guards(guards.chain, [this](http::Request&& call) { return grpc_->handle(std::move(call)); });
-    return;
-  }
-  const bool has_interceptors = grpc_->dispatcher()->has_interceptors();
-  if (has_interceptors && auth::internal::process_has_guard_interceptor()) return;
-  if (!guards.is_certain) {
-    return telemetry_->logger().write(
-        telemetry::LogLevel::kWarning,
-        "the service's middleware does not protect native gRPC calls; if it checks callers, do so in an interceptor "
-        "too, or use edition 2027",
-        {});
-  }
-  constexpr std::string_view kProblem =
-      "guard.middleware() does not protect native gRPC calls; add app.add_interceptor(guard.interceptor()), or use "
-      "edition 2027";
-  // The program's own interceptor may check the caller.
-  if (routes_.rejects_broken_routes() && !has_interceptors) return refuse(Error::invalid_argument("{}", kProblem));
-  telemetry_->logger().write(telemetry::LogLevel::kWarning, kProblem, {});
+  if (guards.empty() || std::ranges::none_of(grpc_->dispatcher()->methods(), is_own)) return;
+  guarded_grpc_ = behind_guards(guards, [this](http::Request&& call) { return grpc_->handle(std::move(call)); });
 }
 
 void ServiceState::add_grpc_routes() {
   const std::size_t own = routes_.names().size();
-  http::internal::PossibleGuards guards;
+  std::vector<http::Middleware> guards;
   http::RouteGroup methods = routes_.group("");
   methods.use(http::internal::GuardCollector{&guards});
   grpc_->add_routes(methods);
@@ -734,7 +713,6 @@ int ServiceState::run() {
 int ServiceState::describe() {
   ProgramDescription& own = description_;
   own.name = name_;
-  own.edition = edition::name_of(edition::current());
   if (const Result<> checked = check_setup(); !checked) own.error = checked.error().message();
   own.database = has_database();
   own.migrations = has_database() && database_->has_migrations();
@@ -808,7 +786,7 @@ Task<> ServiceState::watch_for_stop(Scope& scope) {
 Task<> ServiceState::start_and_stay(Scope& scope) {
   if (signals_ != nullptr) {
     if (!is_platform_command()) scope.go(keep_reclaiming, signals_.get());
-    if (edition::has("runtime.return_memory")) scope.go(keep_returning_freed_memory);
+    scope.go(keep_returning_freed_memory);
     scope.go([this] {
       return stop_by_signal(*signals_, [this](int signal) {
         log::info("stopping", {{"signal", skerry::internal::signal_description(signal)}, {"change", "stop"}});
@@ -834,7 +812,6 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   if (!reads_file_config_ && options_.file_config.value_or("{}") != "{}") {
     log::warning("the project file has a config section for this service, which has not called config()");
   }
-  http::internal::log_route_warnings(routes_);
   co_await listen();
   initial_background_ = background_.take();
   for (const NamedTask& task : initial_background_) run_beside(scope, task.name, task.run);
@@ -944,13 +921,8 @@ discovery::Instance ServiceState::with_readiness(discovery::Instance entry) {
   if (unmet == conditions.end() || discovery_ == nullptr) return entry;
   // A sidecar tells its callers itself why its program cannot answer.
   if (is_platform_command()) return entry;
-  if (edition::has("service.readiness_gates_traffic")) {
-    entry.weight = 0;
-    entry.metadata[kNotReadyKey] = unmet->first;
-  } else if (!std::exchange(has_warned_of_readiness_, true)) {
-    log::warning("this instance may get requests although it is not ready; edition 2027 holds them back",
-                 {{"condition", unmet->first}});
-  }
+  entry.weight = 0;
+  entry.metadata[kNotReadyKey] = unmet->first;
   return entry;
 }
 

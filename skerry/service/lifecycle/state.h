@@ -182,7 +182,7 @@ class ServiceState {
   std::string registered_name() const;
   discovery::Instance instance() const;
   void add_grpc_routes();
-  void guard_native_grpc(const http::internal::PossibleGuards& guards);
+  void guard_native_grpc(const std::vector<http::Middleware>& guards);
 
   std::unique_ptr<SignalSet> signals_;  // declared first, so that the service's threads inherit its signal mask
   const std::optional<Embedding> embedding_;
@@ -232,7 +232,6 @@ class ServiceState {
   std::shared_ptr<etcd::Client> registry_;       // null without a registry
   std::unique_ptr<ServiceDiscovery> discovery_;  // null without a registry of instances
   const Live<bool> registered_{false};
-  bool has_warned_of_readiness_ = false;
 
   // Guards the clients. Taken before mutex_.
   std::mutex clients_mutex_;
