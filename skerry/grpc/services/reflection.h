@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-//
-// Forwarding header: keeps a released include path working.
-#pragma once
-
-#include "skerry/grpc/reflection.h"
