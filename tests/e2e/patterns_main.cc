@@ -7,10 +7,10 @@ int main(int argc, char** argv) {
   namespace http = skerry::http;
   skerry::Service app("patterns", argc, argv);
   const auto answer = [](http::Request) -> skerry::Task<http::Response> { co_return http::text("ok"); };
-  for (const char* pattern : {"/odd/:id", "/odd/*", "/odd/<id>", "/odd/(a|b)", "/odd?x=1", "/odd//x", "/odd/a%20b",
-                              "/fine/{id}", "/fine/books:search", "/fine/50%"}) {
+  for (const char* pattern : {"/fine/{id}", "/fine/books:search", "/fine/50%"}) {
     app.get(pattern, answer);
   }
-  app.routes().route("get", "/odd/method", answer);
+  const std::string method = app.flag("--method", "GET", "The method of one more route");
+  app.routes().route(method, app.flag("--pattern", "/more", "The pattern of that route"), answer);
   return app.run();
 }

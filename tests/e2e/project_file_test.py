@@ -60,10 +60,13 @@ services:
             self.assertNotIn(password, running.output())
 
     def test_a_service_refuses_patterns_of_other_frameworks(self) -> None:
-        done = subprocess.run([EndToEnd.binaries / "e2e-patterns", "--etcd", "none", "--otlp", "none"], text=True,
-                              env=clean_environment(), capture_output=True, timeout=LIMIT_SECONDS, check=False)
-        self.assertNotEqual(done.returncode, 0)
-        self.assertIn("/odd/:id", done.stdout + done.stderr)
+        odd = ["/odd/:id", "/odd/*", "/odd/<id>", "/odd/(a|b)", "/odd?x=1", "/odd//x", "/odd/a%20b"]
+        for method, pattern in [*(("GET", one) for one in odd), ("get", "/odd/method")]:
+            command = [EndToEnd.binaries / "e2e-patterns", "--etcd", "none", "--method", method, "--pattern", pattern]
+            done = subprocess.run(command, env=clean_environment(), capture_output=True, text=True,
+                                  timeout=LIMIT_SECONDS, check=False)
+            self.assertEqual(done.returncode, 2, done.stderr)
+            self.assertIn(f"the route {method} {pattern} cannot work", done.stderr)
 
     def test_a_gateway_alone_uses_the_files_registry_and_needs_no_service_secrets(self) -> None:
         with project("services: [{name: hello, program: hello}]") as running:
