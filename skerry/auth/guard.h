@@ -34,7 +34,9 @@ class Guard {
   Task<IdentityPtr> check(const http::Request& request) const { return check_request(&request); }
   Task<IdentityPtr> check(grpc::ServerCall& call) const;
 
-  /// Rejects requests that fail check(). A 401 response has a WWW-Authenticate header.
+  /// Rejects requests that fail check(). A 401 response has a WWW-Authenticate header. Add it before the routes and
+  /// groups that it covers; an earlier route stops the start, unless it is marked with http::public_route(). On a whole
+  /// Service, it also covers native gRPC calls from the network, except health checks and reflection.
   http::Middleware middleware() const;
   /// Checks only the requests whose handler takes a Caller (skerry/auth/caller.h). All other routes stay public.
   http::Middleware identify() const;

@@ -18,6 +18,7 @@ skerry_library(http
        internal/refused_calls.cc
        internal/hang_up.cc server/running_write.cc
        internal/form.cc internal/method_field.cc internal/hand_over.cc internal/handler_placement.cc server/far_body.cc
+       internal/guard_order.cc
   DEPS skerry::net skerry::resilience skerry::telemetry
   PRIVATE_DEPS skerry::disk OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
   TESTS access_log_test.cc body_test.cc client_test.cc compress_test.cc conditional_test.cc cookie_test.cc cors_test.cc

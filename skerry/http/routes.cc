@@ -91,7 +91,32 @@ std::vector<Middleware> guards_in(const std::vector<Middleware>& chain) {
   return guards;
 }
 
+bool requires_caller(const internal::RouteSignature& signature) {
+  return std::ranges::any_of(signature.authentications, &internal::RouteSignature::Authentication::is_required);
+}
+
 }  // namespace
+
+Middleware public_route() {
+  return internal::with_description(nullptr, [](internal::RouteSignature& signature) { signature.is_public = true; });
+}
+
+void RouteGroup::use(Middleware middleware) {
+  internal::RouteSignature signature;
+  internal::apply_description(middleware, signature);
+  const bool is_guard =
+      requires_caller(signature) ||
+      std::ranges::any_of(signature.authentications, &internal::RouteSignature::Authentication::has_policy);
+  if (is_guard || !guards_in({middleware}).empty()) routes_->guard_order_.add_guard(place_, !is_guard);
+  chain_.push_back(std::move(middleware));
+}
+
+RouteGroup RouteGroup::group(std::string_view prefix) const {
+  RouteGroup nested = *this;
+  nested.prefix_ += prefix;
+  nested.place_ = routes_->guard_order_.add_group(place_);
+  return nested;
+}
 
 Result<> RouteGroup::add(std::string_view method, std::string_view pattern, RouteHandler handler,
                          const std::vector<Middleware>& around) {
@@ -104,7 +129,11 @@ Result<> RouteGroup::add(std::string_view method, std::string_view pattern, Rout
   }
   internal::DescribedHandler& described = handler.described_;
   if (!is_strict_) described.make_strict = nullptr;
-  return routes_->add_route(method, prefix_ + std::string(pattern), std::move(described), chain);
+  const std::string path = prefix_ + std::string(pattern);
+  Result<> added = routes_->add_route(method, path, std::move(described), chain);
+  if (added && !routes_->signatures_.back().is_public)
+    routes_->guard_order_.add_route(place_, fmt::format("{} {}", method, path));
+  return added;
 }
 
 void RouteGroup::route(std::string_view method, std::string_view pattern, RouteHandler handler,
@@ -143,7 +172,7 @@ Result<> Routes::check() const {
     if (!advice.empty()) return fail(broken_route(method, pattern, advice));
     if (!signatures_[i].defects.empty()) return fail(broken_route(method, pattern, signatures_[i].defects.front()));
   }
-  return {};
+  return guard_order_.check(/*counts_own_middleware=*/false);
 }
 
 Result<> Routes::add_route(std::string_view method, const std::string& pattern, internal::DescribedHandler described,
@@ -167,6 +196,9 @@ Result<> Routes::add_route(std::string_view method, const std::string& pattern, 
   const std::string& id = signature.operation_id;
   if (!id.empty() && std::ranges::count(signatures_, id, &internal::RouteSignature::operation_id) > 0) {
     signature.refusals.push_back(fmt::format("another route has the operation ID {}; give each its own", id));
+  }
+  if (signature.is_public && requires_caller(signature)) {
+    signature.refusals.emplace_back("it is marked as public but stands behind a guard; add it before the guard");
   }
   if (!signature.refusals.empty()) return fail(broken_route(method, pattern, signature.refusals.front()));
 

@@ -16,9 +16,10 @@
 //
 //   http::Server server(routes.handler());
 //
-// Middleware only wraps the routes that are added after it, and the first one added is outermost. Top-level middleware
-// also wraps requests that match no route. HEAD uses the GET route. OPTIONS returns the path's methods and passes
-// through the route's middleware, so that CORS works. Other unsupported methods get 405.
+// Middleware only wraps the routes that are added after it, and the first one added is outermost. A route that misses
+// a guard for that reason fails check(), unless it is marked with public_route(). Top-level middleware also wraps
+// requests that match no route. HEAD uses the GET route. OPTIONS returns the path's methods and passes through the
+// route's middleware, so that CORS works. Other unsupported methods get 405.
 #pragma once
 
 #include <filesystem>
@@ -32,6 +33,7 @@
 
 #include "skerry/http/files.h"
 #include "skerry/http/internal/callable.h"
+#include "skerry/http/internal/guard_order.h"
 #include "skerry/http/message.h"
 #include "skerry/http/middleware.h"
 #include "skerry/http/router.h"
@@ -51,12 +53,16 @@ struct RouteName {
   std::string pattern;
 };
 
+/// Marks a route, or the routes of a group, as meant for everybody, so that a guard may be added after them. It removes
+/// no guard: a marked route behind a guard that requires a caller is refused.
+Middleware public_route();
+
 /// Routes that share a path prefix and middleware. This is a handle, and the Routes must outlive it. Not thread-safe:
 /// do not add routes or middleware while requests are being handled.
 class RouteGroup {
  public:
   /// Wraps all routes added from now on in `middleware`, inside the existing middleware.
-  void use(Middleware middleware) { chain_.push_back(std::move(middleware)); }
+  void use(Middleware middleware);
   /// Reports at compile time why F cannot be used as middleware.
   template <class F>
     requires(!internal::StorableAs<F, Middleware>)
@@ -75,11 +81,7 @@ class RouteGroup {
   /// Strict mode: in the routes added from now on, FromJson answers 400 to a field that its struct does not have.
   void reject_unknown_fields(bool reject = true) { is_strict_ = reject; }
   /// Creates a nested group that starts with a copy of this group's middleware and strict mode.
-  RouteGroup group(std::string_view prefix) const {
-    RouteGroup nested = *this;
-    nested.prefix_ += prefix;
-    return nested;
-  }
+  RouteGroup group(std::string_view prefix) const;
 
   /// Adds a route for the method and the group's prefix followed by `pattern`. `around` is middleware for this route
   /// only. Fails like Router::add, and if the handler takes a caller or a value that no middleware provides.
@@ -119,6 +121,7 @@ class RouteGroup {
   Routes* routes_;
   std::string prefix_;
   std::vector<Middleware> chain_;
+  internal::GuardOrder::Place place_;
   bool is_strict_ = false;
 };
 
@@ -145,6 +148,8 @@ class Routes : public RouteGroup {
   /// a member without a variable, it reads the body twice, or it is in another framework's syntax, such as "/:id".
   /// Service::run reports it.
   Result<> check() const;
+  /// Used by Service: fails if a route misses middleware of the program's own, which may be a guard too.
+  Result<> check_own_guards() const { return guard_order_.check(/*counts_own_middleware=*/true); }
 
   /// All routes, in the order in which they were added.
   const std::vector<RouteName>& names() const { return names_; }
@@ -183,6 +188,7 @@ class Routes : public RouteGroup {
   /// Handles requests that match no route, through the top-level middleware.
   Handler unrouted_;
   std::optional<Error> refused_;
+  internal::GuardOrder guard_order_;
   std::shared_ptr<const ErrorFormat> error_format_;
   internal::HandlerPlacement* placement_ = nullptr;
 };

@@ -204,6 +204,41 @@ TEST(Service, a_background_task_that_fails_stops_the_service) {
   EXPECT_EQ(app.run(), 1);
 }
 
+/// Takes the steps in this order, and returns whether the service starts.
+bool starts_after(std::string_view steps, const http::Middleware& guard, const std::vector<http::Middleware>& marks) {
+  Arguments arguments;
+  Service app("test", arguments.count(), arguments.values());
+  const auto answer = []() -> Task<> { co_return; };
+  std::optional<http::RouteGroup> group;
+  for (const char step : steps) {
+    if (step == 'U') app.routes().use(guard);
+    if (step == 'R') app.get("/top", answer, marks);
+    if (step == 'G') group = app.routes().group("/admin");
+    if (step == 'r') group->get("/inner", answer, marks);
+    if (step == 'u') group->use(guard);
+  }
+  app.on_start([]() -> Task<> { co_await Error::internal("it has started"); });
+  return app.run() != 2;
+}
+
+TEST(Service, no_order_of_use_leaves_a_route_without_its_guard) {
+  const auth::Guard known(std::make_shared<auth::CertificateAuthenticator>(), {.roles = {"admin"}});
+  const http::Middleware own = [](http::Request&& request, http::Next next) { return next(std::move(request)); };
+  for (std::string steps : {"GRUr", "GRru"}) {
+    do {
+      const std::size_t use = steps.find_first_of("Uu");
+      if (steps.find('G') > steps.find_first_of("ru")) continue;
+      const bool covers_all = steps[use] == 'U' ? use == 0 : use < steps.find('r');
+      for (const http::Middleware& guard : {known.middleware(), known.identify(), own}) {
+        EXPECT_EQ(starts_after(steps, guard, {}), covers_all) << steps;
+      }
+    } while (std::ranges::next_permutation(steps).found);
+  }
+  EXPECT_TRUE(starts_after("RGrU", known.middleware(), {http::public_route()}));
+  EXPECT_FALSE(starts_after("UR", known.middleware(), {http::public_route()}));
+  EXPECT_TRUE(starts_after("RU", http::limit_body(1), {}));
+}
+
 TEST(Service, run_reports_setup_errors) {
   Arguments good;
   Service with_wrong_route("test", good.count(), good.values());

@@ -62,6 +62,8 @@ struct RouteSignature {
   bool maps_errors = false;
   /// Middleware may answer with a stored response, which a guard inside it would not see.
   bool replays_responses = false;
+  /// The route is marked with public_route().
+  bool is_public = false;
   /// One for each guard.
   std::vector<Authentication> authentications;
   std::vector<std::type_index> provided;

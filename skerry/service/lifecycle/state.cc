@@ -294,6 +294,7 @@ Result<> ServiceState::check_setup() {
   for (const http::Routes* routes : {&routes_, &admin_.routes()}) {
     if (Result<> checked = routes->check(); !checked) refuse(std::move(checked).error());
   }
+  if (Result<> guarded = routes_.check_own_guards(); !guarded) refuse(std::move(guarded).error());
   std::lock_guard lock(mutex_);
   if (refusal_) return fail(Error(*refusal_));
   return {};
