@@ -151,9 +151,14 @@ bool imports_rules(const FileDescriptor& file, std::set<const FileDescriptor*>& 
   return file.package() == "buf.validate";
 }
 
+bool may_have_rules(const FileDescriptor& file) {
+  std::set<const FileDescriptor*> seen;
+  return imports_rules(file, seen);
+}
+
 // For grpc::validated. The fake serves as the wrapper, because it implements each method with a function.
 std::string method_wrapper(const ServiceDescriptor& service) {
-  if (std::set<const FileDescriptor*> seen; !imports_rules(*service.file(), seen)) return "";
+  if (!may_have_rules(*service.file())) return "";
   const std::string qualified = qualified_interface_name(service);
   std::string out = fmt::format(R"(  using Wrapper = {}::{};
   template <class S, class Wrap>
@@ -241,6 +246,8 @@ std::string traits_bodies(const ServiceDescriptor& service) {
   }
   Values values = service_values(service);
   values.emplace_back("adds", adds);
+  values.emplace_back("served", may_have_rules(*service.file()) ? "::skerry::grpc::validated(std::move(implementation))"
+                                                                : "std::move(implementation)");
   return expand(R"(std::unique_ptr<$qualified$> skerry::grpc::ServiceTraits<$qualified$>::make_client(
     std::shared_ptr<Channel> channel) {
   return std::make_unique<$qualified_client$>(std::move(channel));
@@ -248,7 +255,7 @@ std::string traits_bodies(const ServiceDescriptor& service) {
 
 skerry::grpc::ServiceDefinition skerry::grpc::ServiceTraits<$qualified$>::definition(
     std::shared_ptr<$qualified$> implementation) {
-  ServiceDefinition definition(kFullName, std::move(implementation));
+  ServiceDefinition definition(kFullName, $served$);
 $adds$  return definition;
 }
 
@@ -275,7 +282,8 @@ std::string write_source(const FileDescriptor& file) {
   std::string out = file_head(file);
   out += fmt::format("#include \"{}.skerry.h\"\n\n", stem(file));
   if (file.service_count() == 0) return out;
-  out += "#include <utility>\n\n#include \"skerry/grpc/definition.h\"\n#include \"skerry/grpc/stub.h\"\n\n";
+  out += "#include <utility>\n\n#include \"skerry/grpc/definition.h\"\n#include \"skerry/grpc/stub.h\"\n";
+  out += may_have_rules(file) ? "#include \"skerry/grpc/validate.h\"\n\n" : "\n";
   out += "// The table and the definition name deprecated methods too.\n";
   out += "#pragma GCC diagnostic ignored \"-Wdeprecated-declarations\"\n\n";
   out += open_namespaces(file);

@@ -17,7 +17,8 @@ namespace skerry::grpc {
 /// another descriptor pool. Thread-safe.
 Result<> validate_message(const google::protobuf::Message& message);
 
-/// Wraps a service so that it receives only valid requests. In a stream, receive() fails at the first invalid message.
+/// Wraps a service so that it receives only valid requests. Every service that is served is wrapped in this way. In a
+/// stream, receive() fails at the first invalid message.
 /// Aborts the program, naming the field, if a request type has a rule that cannot be checked.
 template <Service S>
 std::shared_ptr<S> validated(std::shared_ptr<S> implementation) {

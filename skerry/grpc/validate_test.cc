@@ -123,7 +123,7 @@ TEST(GrpcValidate, rules_that_cannot_be_checked_are_refused) {
   EXPECT_TRUE(TypeFromText("string", "string {pattern: '('}").problem("").starts_with("M.x: the pattern"));
   EXPECT_TRUE(TypeFromText("repeated E", "repeated {items {cel_expression: 'true'}}").problem("").contains("'cel_"));
   EXPECT_TRUE(TypeFromText("option (buf.validate.message).cel = {};").problem("").starts_with("M: the rule 'cel'"));
-  EXPECT_DEATH(validated(std::make_shared<signup::CelService>()), "signup.Pairs.count: the rule 'cel'");
+  EXPECT_DEATH(Server().serve(std::make_shared<signup::CelService>()), "signup.Pairs.count: the rule 'cel'");
 }
 
 TEST(GrpcValidate, every_invalid_field_is_listed_with_its_path) {
@@ -172,7 +172,7 @@ void run_signup(const std::function<Task<>(Scope&, SignupService&, std::string a
   Runtime runtime({.workers = 1});
   const Result<> outcome = runtime.run([&]() -> Task<> {
     Server app;
-    app.serve(grpc::validated<SignupService>(std::make_shared<Signup>()));
+    app.serve<SignupService>(std::make_shared<Signup>());
     http::Routes routes;
     app.add_routes(routes);
     http::Server server([&](http::Request request) {

@@ -292,7 +292,8 @@ class Service {
     Sharding::lead(*state_, std::move(role), std::move(task));
   }
 
-  /// Serves a generated interface over gRPC, gRPC-Web, Connect and JSON. Call before client<S>().
+  /// Serves a generated interface over gRPC, gRPC-Web, Connect and JSON. Requests that break the rules of its .proto
+  /// file are refused (skerry/grpc/validate.h). Call before client<S>().
   template <grpc::Service S>
   void serve(std::shared_ptr<S> implementation) {
     grpc_server().serve<S>(std::move(implementation));
