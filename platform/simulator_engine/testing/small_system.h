@@ -33,7 +33,7 @@ inline sim::System system_that(const std::function<Task<>(Service&)>& act, const
       "app",
       [act, more](Service& app) {
         app.database({kMarks});
-        app.post("/act", [&app, act] { return act(app); });
+        app.post("/act", [&app, act] { return act(app); }, {http::public_route()});
         if (more) more(app);
       },
       std::move(service));
