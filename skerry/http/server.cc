@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/server.h"
 
-#include <sys/resource.h>
-
 #include <algorithm>
 #include <atomic>
 #include <vector>
@@ -20,6 +18,7 @@
 #include "skerry/base/internal/throttle.h"
 #include "skerry/http/server/connection.h"
 #include "skerry/http/server/running_write.h"
+#include "skerry/net/internal/descriptors.h"
 #include "skerry/net/listener.h"
 #include "skerry/net/proxy_protocol.h"
 #include "skerry/resilience/backoff.h"
@@ -36,15 +35,6 @@ namespace {
 constexpr double kAgeSpread = 0.1;
 /// Refused connections are all counted, but logged no more often than this.
 constexpr std::chrono::seconds kRefusalLogInterval{10};
-
-/// Raises the file descriptor limit, as far as the system allows, to twice the connection limit, leaving room for files
-/// and outgoing connections. With the usual 1024, a thousand clients could block the whole process.
-void allow_descriptors(std::size_t connections) {
-  rlimit files{};
-  if (::getrlimit(RLIMIT_NOFILE, &files) != 0 || files.rlim_cur >= 2 * connections) return;
-  files.rlim_cur = std::min<rlim_t>(files.rlim_max, 2 * connections);
-  ::setrlimit(RLIMIT_NOFILE, &files);
-}
 
 void cut_off_writes(ServerWorker& worker) {
   worker.has_stop_expired = true;
@@ -76,8 +66,9 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
 
   const Handler handler_;
   const ServerOptions options_;
-  /// Guards the initialization of workers_, which does not change afterwards.
+  /// Guards the initialization of the next two members, which do not change afterwards.
   mutable std::mutex make_workers_;
+  std::size_t max_connections_ = 0;
   std::vector<std::shared_ptr<ServerWorker>> workers_;
   std::atomic<std::size_t> open_connections_{0};
   skerry::internal::Gate listeners_;
@@ -89,7 +80,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
 void Server::Impl::make_workers() {
   const std::lock_guard lock(make_workers_);
   if (!workers_.empty()) return;
-  allow_descriptors(options_.max_connections);
+  max_connections_ = net::internal::affordable_connections(options_.max_connections);
   Runtime& runtime = Runtime::current();
   // A server that starts on the control worker stays there.
   const bool is_control = Worker::current() == runtime.control_worker();
@@ -195,14 +186,16 @@ struct Server::Impl::Hosted {
 };
 
 void Server::Impl::start_connection(ServerWorker* worker, std::unique_ptr<net::Stream> stream) {
-  if (open_connections_.fetch_add(1) >= options_.max_connections) {
+  if (open_connections_.fetch_add(1) >= max_connections_) {
     open_connections_.fetch_sub(1);
     worker->refused_connections.add();
     worker->telemetry->count_limit("max_connections");
     if (refusal_warnings_.allows()) {
       log::warning(
-          "refusing new connections because the limit is reached; raise max_connections if this is normal load",
-          {{"max_connections", options_.max_connections}});
+          max_connections_ < options_.max_connections
+              ? "refusing new connections to keep file descriptors; raise the hard limit (ulimit -Hn, LimitNOFILE)"
+              : "refusing new connections because the limit is reached; raise max_connections if this is normal load",
+          {{"max_connections", max_connections_}});
     }
     return;
   }

@@ -35,6 +35,9 @@ struct ServerOptions {
   /// The maximum request body size for both HTTP versions; 413 if exceeded.
   std::uint64_t max_body_bytes = 64 * 1024 * 1024;
   /// The maximum number of open connections across all workers. Further ones are closed as soon as they are accepted.
+  /// The server raises the process's limit of file descriptors to the hard limit. Below 21,024 of them, it accepts
+  /// fewer connections than the default, so that the process keeps some for itself: 384 connections with 1,024
+  /// descriptors.
   std::size_t max_connections = 10'000;
   /// A connection is closed gracefully after this many requests. 0 means unlimited.
   std::uint64_t max_requests_per_connection = 0;

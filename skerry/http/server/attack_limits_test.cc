@@ -130,6 +130,26 @@ TEST(AttackLimits, connections_up_to_the_limit_leave_descriptors_for_others) {
   ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &before), 0);
 }
 
+/// Lowers the hard limit, which cannot be undone. Of 128 descriptors, 32 are in reserve, and 48 connections get the
+/// rest.
+[[noreturn]] void connect_with_few_descriptors() {
+  const rlimit few{.rlim_cur = 128, .rlim_max = 128};
+  EXPECT_EQ(::setrlimit(RLIMIT_NOFILE, &few), 0);
+  run_attacked(count_body,
+               [](Attacked server) -> Task<> {
+                 std::vector<std::unique_ptr<RawConnection>> all;
+                 for (int i = 0; i < 50; ++i) all.push_back(co_await RawConnection::open(server.address));
+                 co_await eventually([&] { return server.server.counters().refused_connections == 2; });
+                 EXPECT_EQ(server.server.counters().open_connections, 48U);
+               },
+               {});
+  std::_Exit(::testing::Test::HasFailure() ? 1 : 0);
+}
+
+TEST(AttackLimits, a_low_hard_limit_of_descriptors_refuses_clients_before_it_is_reached) {
+  EXPECT_EXIT(connect_with_few_descriptors(), ::testing::ExitedWithCode(0), "");
+}
+
 TEST(AttackLimits, a_slow_reader_is_cut_off_and_counted) {
   const Handler large = [](Request) -> Task<Response> { co_return text(std::string(32 << 20, 'x')); };
   run_attacked(large,
