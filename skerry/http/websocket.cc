@@ -43,7 +43,7 @@ Result<Uri> parse_url(std::string_view url) {
 /// Sends the handshake in a client span and propagates the trace to the server.
 Task<internal::UpgradeAnswer> ask_to_upgrade(RequestHead head, const WebSocketClientOptions* options) {
   internal::ClientSpan span(head);
-  internal::inject_trace(head.headers);
+  internal::inject_trace(head.headers, head.authority);
   Result<internal::UpgradeAnswer> answer =
       co_await internal::request_upgrade(
           std::move(head),

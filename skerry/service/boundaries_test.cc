@@ -176,6 +176,19 @@ TEST_F(Boundaries, outside_grpc_error_goes_to_the_log_and_not_to_the_client) {
   EXPECT_TRUE(has_logged("our-key is bad"));
 }
 
+TEST_F(Boundaries, baggage_goes_only_to_internal_hosts) {
+  for (const bool is_listed : {false, true}) {
+    create({{"SKERRY_INTERNAL_HOSTS", is_listed ? "127.0.0.1" : ""}});
+    app->get("/baggage", []() -> Task<http::Response> { co_return http::text(telemetry::current_baggage().header()); });
+    run([&]() -> Task<> {
+      const telemetry::BaggageGuard tenant(telemetry::Baggage().with("tenant", "blue"));
+      EXPECT_EQ(co_await fetch("/baggage"), is_listed ? "200 tenant=blue" : "200 ");
+      co_await remote()->Echo({});
+      EXPECT_EQ(echo->last_baggage(), is_listed ? "tenant=blue" : "");
+    });
+  }
+}
+
 TEST_F(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_for_the_others) {
   const testing::CertificateAuthority known("public");
   const testing::CertificateAuthority own("own");

@@ -111,14 +111,15 @@ Error with_origin(Error error, std::string_view target) {
   return http::internal::as_outside_error(std::move(error), target);
 }
 
-void write_span(http::Headers& headers, const telemetry::SpanContext& span) {
+void write_span(http::Headers& headers, const telemetry::SpanContext& span, std::string_view target) {
   if (span.valid()) {
     char buffer[telemetry::kTraceparentBytes];
     headers.add_validated("traceparent", telemetry::write_traceparent(span, buffer));
     if (!span.state.empty()) (void)headers.add("tracestate", span.state.header());
   }
   const telemetry::Baggage& baggage = telemetry::current_baggage();
-  if (!baggage.empty()) (void)headers.add("baggage", baggage.header());
+  if (!baggage.empty() && !http::internal::SystemBoundary::is_outside(target))
+    (void)headers.add("baggage", baggage.header());
 }
 
 }  // namespace
@@ -155,7 +156,7 @@ http::RequestHead HttpChannel::request_head(const ClientCall& call, const CallAt
   if (attempt.number > 1) {
     head.headers.add_validated("grpc-previous-rpc-attempts", std::to_string(attempt.number - 1));
   }
-  write_span(head.headers, attempt.span);
+  write_span(head.headers, attempt.span, target_);
   write_metadata(head.headers, call.options.metadata);
   return head;
 }

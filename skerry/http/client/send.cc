@@ -139,7 +139,7 @@ Task<Response> send_once(ClientCall call, Request request) {
   // A stream can be read once, so such a request is sent once.
   std::optional<Body> stream;
   if (!request.body.is_complete()) stream.emplace(std::move(request.body));
-  inject_trace(request.headers);
+  inject_trace(request.headers, request.authority);
   set_content_length(request.headers, stream ? stream->size() : request.body.size());
   const bool restores = options.decompress_bytes_max > 0 && ask_for_compression(request);
   // The server may have processed an earlier attempt even if the last attempt never reached it.

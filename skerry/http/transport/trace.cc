@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/transport/trace.h"
 
+#include "skerry/http/internal/outside_hosts.h"
 #include "skerry/telemetry/ambient.h"
 
 namespace skerry::http {
@@ -37,7 +38,7 @@ std::optional<telemetry::Baggage> extract_baggage(const Headers& headers) {
   return telemetry::Baggage::parse(joined(headers, "baggage"));
 }
 
-void inject_trace(Headers& headers) {
+void inject_trace(Headers& headers, std::string_view authority) {
   if (const telemetry::SpanContext& span = telemetry::current_span(); span.valid()) {
     char buffer[telemetry::kTraceparentBytes];
     // Neither value can be rejected: both are strictly parsed or generated locally.
@@ -46,7 +47,10 @@ void inject_trace(Headers& headers) {
     if (!span.state.empty()) (void)headers.set("tracestate", span.state.header());
   }
   const telemetry::Baggage& baggage = telemetry::current_baggage();
-  if (!baggage.empty()) (void)headers.set("baggage", baggage.header());
+  if (baggage.empty()) return;
+  // A redirected request still has the header of its first hop.
+  headers.remove("baggage");
+  if (!SystemBoundary::is_outside(authority)) (void)headers.set("baggage", baggage.header());
 }
 
 void add_trace_id(Headers& headers) {

@@ -26,8 +26,9 @@ telemetry::SpanContext extract_span(const Headers& headers);
 /// Returns nullopt if the baggage is missing or malformed.
 std::optional<telemetry::Baggage> extract_baggage(const Headers& headers);
 
-/// Overwrites the trace headers with the running task's span and baggage. Does nothing without a span.
-void inject_trace(Headers& headers);
+/// Overwrites the trace headers with the running task's span and baggage. Baggage often names the user or the
+/// tenant, so it is not sent if `authority` is an outside host.
+void inject_trace(Headers& headers, std::string_view authority);
 /// Sets kTraceIdField to the current trace ID, unless already set.
 void add_trace_id(Headers& headers);
 
