@@ -133,7 +133,8 @@ Task<Response> Client::post(std::string uri, Body body, std::string content_type
 
 Result<Request> request_to(std::string method, std::string_view uri, Body body) {
   Result<Uri> parsed = Uri::parse(uri);
-  if (!parsed) return fail(std::move(parsed).error().annotate(uri));
+  // The text may hold a key or a password anywhere, and no part of a malformed one can be told from them.
+  if (!parsed) return fail(std::move(parsed).error().annotate("the URL of a request").as_server_fault());
   RequestHead head{.method = std::move(method),
                    .target = parsed->target(),
                    .authority = parsed->authority(),

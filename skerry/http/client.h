@@ -81,7 +81,7 @@ class [[nodiscard]] Exchange {
 };
 
 /// Builds a request for Client::send(): `request_to("DELETE", "http://library/books/1")`. Fails with INVALID_ARGUMENT
-/// unless `uri` is an absolute URI.
+/// unless `uri` is an absolute URI. That error is the server's fault, and does not quote the URI.
 Result<Request> request_to(std::string method, std::string_view uri, Body body = {});
 
 class Client {

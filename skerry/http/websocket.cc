@@ -35,9 +35,11 @@ constexpr std::chrono::milliseconds kWriteTimeout{30'000};
 
 /// Converts a WebSocket URL to the HTTP URI of its handshake request.
 Result<Uri> parse_url(std::string_view url) {
-  if (url.starts_with(kPlain)) return Uri::parse("http:" + std::string(url.substr(kPlain.size())));
-  if (url.starts_with(kSecure)) return Uri::parse("https:" + std::string(url.substr(kSecure.size())));
-  return fail(Error::invalid_argument("a WebSocket URL must start with ws: or wss:"));
+  Result<Uri> uri = fail(Error::invalid_argument("a WebSocket URL must start with ws: or wss:"));
+  if (url.starts_with(kPlain)) uri = Uri::parse("http:" + std::string(url.substr(kPlain.size())));
+  if (url.starts_with(kSecure)) uri = Uri::parse("https:" + std::string(url.substr(kSecure.size())));
+  if (!uri) return fail(std::move(uri).error().as_server_fault());
+  return uri;
 }
 
 /// Sends the handshake in a client span and propagates the trace to the server.

@@ -111,6 +111,18 @@ TEST(ClientError, a_failed_call_does_not_reveal_the_address) {
   expect_cause_only_in_log(seen, "127.0.0.1:1", LogLevel::kError);
 }
 
+TEST(ClientError, a_malformed_url_of_a_call_is_the_servers_fault_and_is_quoted_nowhere) {
+  for (const char* url : {"http://127.0.0.1:1/?api_key=hunter2&q=a b", "http://ada:hunter2@127.0.0.1:1/"}) {
+    const FailedRequest seen = request_once([url](Request) -> Task<Response> {
+      Client client;
+      co_return co_await client.get(url);
+    });
+    EXPECT_EQ(seen.status, 500);
+    expect_cause_only_in_log(seen, "the URL of a request", LogLevel::kError);
+    EXPECT_FALSE(seen.body.contains("hunter2") || log_field(*seen.log.at(0), "error").contains("hunter2"));
+  }
+}
+
 TEST(ClientError, the_services_own_messages_reach_the_client_and_only_bugs_are_logged) {
   const FailedRequest refused = request_once(failing_with(Error::not_found("no user u9")));
   EXPECT_TRUE(refused.body.contains("no user u9")) << refused.body;
