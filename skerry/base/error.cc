@@ -175,10 +175,8 @@ std::string Error::to_string() const {
 }
 
 Error system_error(int errno_value, std::string_view what) {
-  const Code code = code_from_errno(errno_value);
-  Error error(code, fmt::format("{}: {}", what, std::generic_category().message(errno_value)));
-  const bool is_fault = code == Code::kResourceExhausted || code == Code::kPermissionDenied;
-  return is_fault ? std::move(error).as_server_fault() : std::move(error).with_private_message();
+  return Error::make(code_from_errno(errno_value), "{}: {}", what, std::generic_category().message(errno_value))
+      .as_server_fault();
 }
 
 }  // namespace skerry

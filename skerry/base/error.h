@@ -118,6 +118,9 @@ class [[nodiscard]] Error {
   [[nodiscard]] Error with_private_message() &&;
   /// Returns this error marked as the server's own trouble, such as a full disk or a wrong database password. Its
   /// message is private, and a client gets a 5xx status even if the code would blame it. code() does not change.
+  /// Every error of a database, a cache, a lock, a file, the registry, the broker, a pool or an outside host has this
+  /// mark, except for those that a client causes: a duplicate key, a foreign key, a missing row or Redis value, text
+  /// that cannot be stored, and an input or event that is too large.
   [[nodiscard]] Error as_server_fault() &&;
   bool has_private_message() const { return rep_->has_private_message; }
   bool is_server_fault() const { return rep_->is_server_fault; }
@@ -145,7 +148,7 @@ class [[nodiscard]] Error {
 
 /// Returns the Error for a failed system call. The message is `what` followed by strerror's text. ENOENT maps to
 /// kNotFound, EACCES to kPermissionDenied, ECONNREFUSED and similar errors to kUnavailable, ENOSPC to
-/// kResourceExhausted, and anything else to kInternal.
+/// kResourceExhausted, and anything else to kInternal. The error is the server's fault.
 [[nodiscard]] Error system_error(int errno_value, std::string_view what);
 
 }  // namespace skerry

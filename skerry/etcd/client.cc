@@ -98,7 +98,7 @@ Task<R> Client::call(Repeat repeat, std::function<Task<R>(Member&)> attempt, Lim
     const bool login_failed = login_ && !token;
     const bool again = other_endpoint && (repeat == Repeat::kSafe || login_failed || was_not_executed(result.error()));
     if (!again || steady_now() + wait >= deadline) {
-      co_await with_blame(std::move(result).error().with_detail("endpoint", member(at).name));
+      co_await std::move(result).error().with_detail("endpoint", member(at).name).as_server_fault();
     }
     co_await sleep(wait);
   }
@@ -219,7 +219,7 @@ Task<> Client::watch(WatchOptions options, WatchHandler handler) {
   co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([&]() -> Task<> {
       Result<> ended = co_await read_watch(shared, batches).result();
-      end = with_blame(std::move(ended).error());
+      end = std::move(ended).error().as_server_fault();
       // The handler receives the queued batches before the error is returned.
       batches.close();
     });
@@ -346,7 +346,7 @@ Task<> Client::keep_alive(Lease lease, std::chrono::steady_clock::time_point gra
     Result<> ended = co_await keep_alive_on(at, lease, clock, token).result();
     if (!ended && is_lease_lost(ended.error())) co_await Error(ended.error());
     if (clock.expired(steady_now())) co_await lease_not_renewed(lease.id);
-    if (!ended && !is_worth_another_try(ended.error(), token)) co_await with_blame(std::move(ended).error());
+    if (!ended && !is_worth_another_try(ended.error(), token)) co_await std::move(ended).error().as_server_fault();
     leave(at);
     if (clock.expires_at() != confirmed) backoff.reset();
     co_await sleep(backoff.next());

@@ -48,7 +48,7 @@ Task<> proclaim(std::shared_ptr<Client> client, LockHeld held, std::string value
   txn.when(create_revision_of(held.key) == held.token)
       .then(Operation::put(held.key, std::move(value), {.lease = held.lease}));
   const TxnResult result = co_await client->commit(txn);
-  if (!result.succeeded) co_await Error::failed_precondition("{} is no longer the leader", held.key);
+  if (!result.succeeded) co_await Error::failed_precondition("{} is no longer the leader", held.key).as_server_fault();
 }
 
 }  // namespace skerry::etcd

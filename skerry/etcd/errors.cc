@@ -51,15 +51,6 @@ bool was_not_executed(const Error& error) {
   return http::is_retry_safe(error) || http::internal::was_cancelled_unsent(error) || is_rejected_by_member(error);
 }
 
-Error with_blame(Error error) {
-  const Code code = error.code();
-  const bool is_access = code == Code::kPermissionDenied || code == Code::kUnauthenticated || is_token_refused(error);
-  if (is_access || is_endpoints_fault(error) || code == Code::kResourceExhausted || code == Code::kDataLoss) {
-    return std::move(error).as_server_fault();
-  }
-  return error;
-}
-
 Error history_differs(std::int64_t revision) {
   return Error::data_loss("etcd has other data at revision {} than before: the store was restored or replaced",
                           revision)
@@ -118,7 +109,7 @@ Error watch_canceled(std::string_view reason, std::int64_t compact_revision) {
   return Error::failed_precondition("{}", reason.empty() ? "etcdserver: watch canceled" : reason);
 }
 
-Error lease_not_found() { return Error(Code::kNotFound, std::string(kLeaseNotFound)); }
+Error lease_not_found() { return Error(Code::kNotFound, std::string(kLeaseNotFound)).as_server_fault(); }
 
 Error lease_not_renewed(std::int64_t lease) {
   return Error::unavailable("the lease {:x} was not renewed within its time to live", lease)

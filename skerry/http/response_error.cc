@@ -10,6 +10,7 @@
 #include "skerry/base/json.h"
 #include "skerry/http/conditional.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/outside_hosts.h"
 #include "skerry/resilience/retry_after.h"
 
@@ -87,6 +88,7 @@ Task<Response> error_for_status(Response response) {
   if (const auto host = response.headers.get(internal::kOutsideHeader)) {
     error = internal::as_outside_error(std::move(error), *host);
   }
+  error = internal::blame_for_overload(std::move(error));
   const std::optional<std::chrono::nanoseconds> pause = internal::wanted_pause(response.headers);
   co_return pause ? retry_after(*pause, std::move(error)) : std::move(error);
 }

@@ -127,7 +127,7 @@ Task<std::vector<Reply>> run_watched(Dispatchers& dispatchers, Command watch,
     if (!may_repeat || attempt == kMaxWatchAttempts) {
       co_await std::move(reply);
       co_return Error::aborted("the watched keys changed in each of {} attempts; consider a script", attempt)
-          .with_private_message();
+          .as_server_fault();
     }
     co_await sleep(backoff_delay(kWatchBackoff, attempt));
   }

@@ -104,7 +104,7 @@ class LockHolder {
   }
 
   Error aborted(const char* state, std::string_view cause) const {
-    return Error::aborted("{} is {}: {}", key_, state, cause).with_detail("lock", state).with_private_message();
+    return Error::aborted("{} is {}: {}", key_, state, cause).with_detail("lock", state).as_server_fault();
   }
 
   void warn(std::string_view action, const Error& error) const {

@@ -91,12 +91,11 @@ TEST(Reply, reads_pairs_in_every_shape) {
   }
 }
 
-TEST(Reply, errors_are_private_and_tell_the_servers_trouble_from_that_of_the_data) {
-  for (const char* bytes : {"-NOAUTH\r\n", "-NOPERM key\r\n", "-OOM\r\n", "-ERR max number of clients\r\n"}) {
+TEST(Reply, errors_are_the_servers_fault) {
+  for (const char* bytes :
+       {"-NOAUTH\r\n", "-NOPERM key\r\n", "-OOM\r\n", "-WRONGTYPE\r\n", "-ERR max number of clients\r\n"}) {
     EXPECT_TRUE(parsed(bytes).error().is_server_fault()) << bytes;
   }
-  const Error wrong_type = parsed("-WRONGTYPE\r\n").error();
-  EXPECT_TRUE(wrong_type.has_private_message() && !wrong_type.is_server_fault());
 }
 
 TEST(ReplyParser, skips_attributes_at_any_depth) {

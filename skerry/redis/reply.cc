@@ -50,25 +50,6 @@ constexpr KnownError kKnownErrors[] = {
     {"", Code::kUnknown},
 };
 
-// These share their codes with errors about data.
-constexpr std::string_view kSetUpErrors[] = {
-    "NOSCRIPT",
-    "ERR Function not found",
-    "ERR Error compiling script",
-    "ERR Unknown Redis command called from script",
-    "ERR The user executing the script",
-    "ERR ACL failure in script",
-    "ERR unknown subcommand",
-};
-
-// Whether the keys and values of a command can cause the error, as opposed to the state or set-up of the server.
-bool is_about_data(Code code, std::string_view text) {
-  if (std::ranges::any_of(kSetUpErrors, [text](std::string_view start) { return text.starts_with(start); }))
-    return false;
-  return code == Code::kInvalidArgument || code == Code::kFailedPrecondition || code == Code::kAlreadyExists ||
-         code == Code::kNotFound || code == Code::kAborted;
-}
-
 std::optional<std::int64_t> whole_number(std::string_view text) {
   if (!text.contains("e+")) return parse_number<std::int64_t>(text);
   // Redis writes a large score with an exponent.
@@ -145,8 +126,7 @@ Error Reply::error() const {
   std::string message = "Redis: " + text_.substr(0, text_.find(", with args beginning"));
   if (!known->advice.empty()) message += fmt::format(" ({})", known->advice);
   Error error = Error(known->code, std::move(message)).with_detail("redis_error", std::string(error_prefix()));
-  return is_about_data(known->code, text_) ? std::move(error).with_private_message()
-                                           : std::move(error).as_server_fault();
+  return std::move(error).as_server_fault();
 }
 
 bool Reply::operator==(const Reply& other) const = default;

@@ -28,13 +28,14 @@ class Bulkhead {
   explicit Bulkhead(BulkheadLimits limits = {})
       : limits_(limits), places_(limits.running + limits.waiting), slots_(limits.running) {}
 
-  /// Waits for a free slot, then runs the Task that f() returns. Fails with RESOURCE_EXHAUSTED if the queue is full.
-  /// The caller's deadline and cancellation apply to the wait.
+  /// Waits for a free slot, then runs the Task that f() returns. Fails with RESOURCE_EXHAUSTED if the queue is full,
+  /// which is the server's fault: a client gets 503. The caller's deadline and cancellation apply to the wait.
   template <class F>
   auto operator()(F f) -> std::invoke_result_t<F&> {
     if (!places_.try_acquire()) {
       co_await Error::resource_exhausted("bulkhead is full: {} calls are running and {} are queued; retry later",
-                                         limits_.running, limits_.waiting);
+                                         limits_.running, limits_.waiting)
+          .as_server_fault();
     }
     const Defer leave([&] { places_.release(); });
     co_await slots_.acquire();

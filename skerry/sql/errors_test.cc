@@ -24,13 +24,16 @@ Task<> expect_mark(std::string mark, Task<T> task, std::source_location where = 
   EXPECT_EQ(result ? "no error" : mark_of(result.error()), mark) << "at line " << where.line();
 }
 
-TEST_F(ErrorsTest, a_violated_constraint_is_private_but_not_the_servers_fault) {
+TEST_F(ErrorsTest, a_violated_key_is_private_but_not_the_servers_fault) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.execute("create table child (k references t deferrable initially deferred)");
     co_await db.execute("insert into t values ('a', 1)");
+    co_await db.execute("create table holder (k references t on delete restrict)");
+    co_await db.execute("insert into holder values ('a')");
+    co_await expect_mark("private", db.execute("delete from t"));
     const char* duplicate = "insert into t values ('a', 1)";
     co_await expect_mark("private", db.execute(duplicate));
-    co_await expect_mark("private", db.query("update t set v = -1 returning v"));
+    co_await expect_mark("fault", db.query("update t set v = -1 returning v"));
     co_await expect_mark("private", db.batch({{duplicate}}));
     co_await expect_mark("private", db.transaction([&](Transaction& tx) -> Task<> {
       co_await expect_mark("private", tx.execute(duplicate));
@@ -75,10 +78,10 @@ TEST_F(ErrorsTest, mistakes_and_missing_resources_are_the_servers_fault) {
   }));
 }
 
-TEST_F(ErrorsTest, the_services_own_errors_stay_public) {
+TEST_F(ErrorsTest, the_services_own_errors_stay_public_but_a_triggers_do_not) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.execute("create trigger closed before insert on t begin select raise(abort, 'we are closed'); end");
-    co_await expect_mark("public", db.execute("insert into t values ('a', 1)"));
+    co_await expect_mark("fault", db.execute("insert into t values ('a', 1)"));
     co_await expect_mark("public", db.transaction([](Transaction& tx) {
       return tx.savepoint([]() -> Task<> { co_await Error::not_found("no such order"); });
     }));

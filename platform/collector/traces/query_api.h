@@ -24,7 +24,7 @@
 
 namespace skerry::platform::collector {
 
-/// Each running query may hold kMaxSpansPerSearch spans in memory. Queries beyond the queue get 429.
+/// Each running query may hold kMaxSpansPerSearch spans in memory. Queries beyond the queue are refused.
 inline constexpr BulkheadLimits kTraceQueryLimits{.running = 4, .waiting = 128};
 
 class QueryApi {

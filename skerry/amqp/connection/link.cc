@@ -105,8 +105,6 @@ Task<> Link::restore_declarations(Connection& connection) {
 
 Error Link::error_for_caller(Error error) const {
   if (error.code() == Code::kDeadlineExceeded) return timeout_error().as_server_fault();
-  // A name or property that is too long may come from the request that the service is handling.
-  if (error.code() == Code::kInvalidArgument) return std::move(error).with_private_message();
   return std::move(error).as_server_fault();
 }
 

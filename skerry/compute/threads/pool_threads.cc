@@ -134,7 +134,8 @@ void PoolThreads::dequeue(PoolCall& call) {
 void PoolThreads::reject(PoolCall& call, const char* limit) const {
   call.rejected_by = limit;
   call.outcome = fail(Error::resource_exhausted("the pool {} is overloaded ({}); retry later", name_, limit)
-                          .with_detail("reason", "OVERLOADED"));
+                          .with_detail("reason", "OVERLOADED")
+                          .as_server_fault());
 }
 
 void PoolThreads::run_thread() {

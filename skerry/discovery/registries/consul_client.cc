@@ -101,8 +101,7 @@ Task<ConsulReply> ConsulClient::call_on(std::size_t agent, ConsulCall request) {
       Error::make(code == Code::kPermissionDenied || code == Code::kInvalidArgument ? code : Code::kUnavailable,
                   "Consul at {}: {}", agents_[agent].to_string(), reply.error().message());
   if (const auto pause = retry_after(reply.error())) error = retry_after(*pause, std::move(error));
-  co_return code == Code::kInvalidArgument ? std::move(error).with_private_message()
-                                           : std::move(error).as_server_fault();
+  co_return std::move(error).as_server_fault();
 }
 
 Task<ConsulReply> ConsulClient::call(ConsulCall request) {

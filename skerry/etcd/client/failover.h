@@ -14,9 +14,6 @@ namespace skerry::etcd {
 bool is_endpoints_fault(const Error& error);
 /// Whether the request certainly had no effect: it never left this process, or the member rejected it before raft.
 bool was_not_executed(const Error& error);
-/// Marks the error as a server fault unless the request has caused it: a service's clients can do nothing about the
-/// registry's health or the service's credentials.
-Error with_blame(Error error);
 /// The is_history_lost() error for a store that holds other data at a revision than it did before.
 Error history_differs(std::int64_t revision);
 

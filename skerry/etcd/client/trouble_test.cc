@@ -50,10 +50,10 @@ TEST_F(EtcdInTrouble, a_history_that_is_always_gone_is_listed_ever_more_slowly) 
   EXPECT_LT(watches, 30);
 }
 
-TEST_F(EtcdInTrouble, only_errors_that_the_request_did_not_cause_are_server_faults) {
+TEST_F(EtcdInTrouble, every_error_is_a_server_fault) {
   const Result<> ended = simulation_.run([&]() -> Task<> {
     const Result<PutResult> unnamed = co_await client_->put("", "v").result();
-    EXPECT_FALSE(unnamed.error().is_server_fault());
+    EXPECT_TRUE(unnamed.error().is_server_fault());
     for (const Code code : {Code::kUnavailable, Code::kPermissionDenied, Code::kResourceExhausted}) {
       member_->before_call = std::function<Task<>()>([code]() -> Task<> { co_await Error(code, "trouble"); });
       const Result<PutResult> put = co_await client_->put("k", "v").result();

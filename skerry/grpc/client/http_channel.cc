@@ -11,6 +11,7 @@
 #include "skerry/grpc/timeout.h"
 #include "skerry/grpc/wire/http_call.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/internal/refused_calls.h"
 #include "skerry/telemetry/ambient.h"
@@ -107,7 +108,7 @@ Error local_view(Error error) {
 Error with_origin(Error error, std::string_view target) {
   const auto left = time_left();
   if (error.is_server_fault() || (left && left->count() <= 0)) return error;
-  if (!http::internal::SystemBoundary::is_outside(target)) return error;
+  if (!http::internal::SystemBoundary::is_outside(target)) return http::internal::blame_for_overload(std::move(error));
   return http::internal::as_outside_error(std::move(error), target);
 }
 

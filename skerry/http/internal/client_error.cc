@@ -20,6 +20,7 @@ namespace {
 
 using telemetry::LogLevel;
 
+constexpr std::string_view kOverloadedReason = "OVERLOADED";
 constexpr std::uint32_t kFailureLinesBurst = 100;
 constexpr std::uint32_t kFailureLinesPerSecond = 10;
 
@@ -103,6 +104,8 @@ Error restated(const Error& error, std::string message) {
   for (const auto& [name, value] : error.details()) {
     // These repeat parts of the original message.
     if (name.starts_with(skerry::internal::kListedFieldPrefix)) continue;
+    // This reason promises that the request has not run, which only the one who rejected it knows.
+    if (name == "reason" && value == kOverloadedReason) continue;
     if (!error.is_server_fault() || name != kStatusDetail) result = std::move(result).with_detail(name, value);
   }
   return result;
@@ -115,6 +118,11 @@ Task<Response> with_private_messages_shown(Task<Response> handled) {
 }
 
 }  // namespace
+
+Error blame_for_overload(Error answered) {
+  if (answered.detail("reason") != kOverloadedReason) return answered;
+  return std::move(answered).as_server_fault();
+}
 
 void log_failure(const Error& error) {
   const std::optional<LogLevel> level = failure_level(error);

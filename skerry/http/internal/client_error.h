@@ -9,6 +9,9 @@
 
 namespace skerry::http::internal {
 
+/// For the error that another service has answered with. Its overload is this server's fault.
+Error blame_for_overload(Error answered);
+
 /// Logs the error if the client will not see all of it, or if it points to a bug. Each worker writes at most ten such
 /// lines a second per level, after a burst of a hundred, and the next line counts those that were left out.
 void log_failure(const Error& error);

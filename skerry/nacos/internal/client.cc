@@ -46,9 +46,8 @@ Task<> Client::with_session(Module module, Body body) {
       current_ = (index + 1) % count;
       if (!was_open && tried < count) continue;
       if (!was_open && refusal) error = *refusal;
-      error = std::move(error).as_server_fault();
     }
-    co_return co_await std::move(error).with_private_message();
+    co_return co_await std::move(error).as_server_fault();
   }
 }
 

@@ -1,22 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/backend/error_marks.h"
 
+#include <algorithm>
+#include <array>
+#include <string_view>
+
 namespace skerry::sql::internal {
+namespace {
+
+// Besides a duplicate key: what the client of a correct service can cause, as the details of each engine's errors.
+constexpr auto kClientsErrors = std::to_array<std::pair<std::string_view, std::string_view>>({
+    // The request refers to a row that is not there, or deletes one that is in use.
+    {"sqlite", "SQLITE_CONSTRAINT_FOREIGNKEY"},
+    {"sqlstate", "23001"},
+    {"sqlstate", "23503"},
+    {"mysql", "1216"},
+    {"mysql", "1217"},
+    {"mysql", "1451"},
+    {"mysql", "1452"},
+    // An exclusion constraint, which is a unique key for ranges.
+    {"sqlstate", "23P01"},
+    // Text that is not valid UTF-8.
+    {"sqlstate", "22021"},
+    {"mysql", "1300"},
+    {"mysql", "3854"},
+});
+
+}  // namespace
 
 Error marked(Error error) {
-  if (error.detail("sqlstate") == "P0001" || error.detail("sqlite") == "SQLITE_CONSTRAINT_TRIGGER") return error;
-  if (error.detail("mysql") == "1644") return error;  // SIGNAL
-  switch (error.code()) {
-    case Code::kAlreadyExists:
-    case Code::kFailedPrecondition:
-    case Code::kInvalidArgument:
-    case Code::kAborted:
-    case Code::kDeadlineExceeded:
-    case Code::kCancelled:
-      return std::move(error).with_private_message();
-    default:
-      return std::move(error).as_server_fault();
-  }
+  if (error.has_private_message()) return error;
+  const Code code = error.code();
+  const bool is_out_of_time = code == Code::kCancelled || code == Code::kDeadlineExceeded;
+  const auto matches = [&](const auto& known) { return error.detail(known.first) == known.second; };
+  const bool is_clients = code == Code::kAlreadyExists || std::ranges::any_of(kClientsErrors, matches);
+  return is_clients || is_out_of_time ? std::move(error).with_private_message() : std::move(error).as_server_fault();
 }
 
 }  // namespace skerry::sql::internal

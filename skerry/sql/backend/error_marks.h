@@ -11,8 +11,8 @@
 
 namespace skerry::sql::internal {
 
-/// An error that the request's data or timing caused gets a private message, and any other is the server's fault. The
-/// text of the service's own RAISE stays public.
+/// An error is the server's fault, except for a duplicate key, a foreign key, invalid text and the task's own deadline,
+/// which only get a private message. An error that has a mark keeps it.
 Error marked(Error error);
 
 /// For work that no request has a part in, such as connecting.

@@ -32,7 +32,8 @@ Result<> check_utf8(std::span<const Value> arguments) {
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const auto* text = std::get_if<std::string>(&arguments[i]);
     if (text == nullptr || is_utf8(*text)) continue;
-    return fail(Error::invalid_argument("argument {} is not valid UTF-8; convert the text, or use sql::Blob", i + 1));
+    return fail(Error::invalid_argument("argument {} is not valid UTF-8; convert the text, or use sql::Blob", i + 1)
+                    .with_private_message());
   }
   return {};
 }

@@ -70,7 +70,7 @@ Result<> check_arguments(const StatementText& text, std::span<const Value> argum
     if (const auto* string = std::get_if<std::string>(&argument)) {
       bytes += string->size();
       if (without_type(*string).contains('\0'))
-        return fail(Error::invalid_argument("PostgreSQL text cannot contain a NUL character"));
+        return fail(Error::invalid_argument("PostgreSQL text cannot contain a NUL character").with_private_message());
     }
   }
   if (arguments.size() > kMaxArguments || bytes > kMaxArgumentBytes) {

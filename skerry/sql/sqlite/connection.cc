@@ -305,7 +305,8 @@ Result<> Connection::check_member() {
   int highest = 0;
   sqlite3_db_status(handle_, SQLITE_DBSTATUS_DEFERRED_FKS, &violations, &highest, 0);
   if (violations != 0)
-    return fail(Error::failed_precondition("the transaction violates a deferred foreign key constraint"));
+    return fail(Error::failed_precondition("the transaction violates a deferred foreign key constraint")
+                    .with_private_message());
   return foreign_keys_.check();
 }
 

@@ -80,6 +80,9 @@ std::string_view name_of(int extended) {
 
 Error sqlite_error(sqlite3* connection, int code, std::string_view what) {
   std::string message = connection != nullptr ? sqlite3_errmsg(connection) : sqlite3_errstr(code);
+  // SQLite implements ON DELETE RESTRICT with a trigger.
+  if (code == SQLITE_CONSTRAINT_TRIGGER && message == "FOREIGN KEY constraint failed")
+    code = SQLITE_CONSTRAINT_FOREIGNKEY;
   // SQLite has one text for some thirty kinds of I/O error.
   if (const int primary = code & 0xff;
       connection != nullptr && (primary == SQLITE_IOERR || primary == SQLITE_CANTOPEN)) {

@@ -204,7 +204,7 @@ TEST_F(AmqpClient, reports_the_brokers_refusals_as_the_servers_fault) {
     EXPECT_TRUE((co_await client.publish(message("")).result()).error().is_server_fault());
     EXPECT_TRUE((co_await client.consume(queue_).result()).error().is_server_fault());
     const Error too_long = (co_await client.queue_status(std::string(256, 'q')).result()).error();
-    EXPECT_TRUE(too_long.has_private_message() && !too_long.is_server_fault());
+    EXPECT_TRUE(too_long.is_server_fault());
   });
 }
 

@@ -688,12 +688,12 @@ TEST_F(Postgres, a_search_path_that_has_lost_the_record_of_migrations_is_a_hazar
 
 TEST_F(Postgres, errors_say_what_a_client_may_learn) {
   Database& db = open({.postgres = {.max_connections = 1}});
-  EXPECT_EQ(mark_of(expect_error(Code::kFailedPrecondition, db.execute("insert into t values ('a', -1)"))), "private");
-  EXPECT_EQ(mark_of(expect_error(Code::kInvalidArgument, db.query("select ?::uuid", "x"))), "private");
+  EXPECT_EQ(mark_of(expect_error(Code::kFailedPrecondition, db.execute("insert into t values ('a', -1)"))), "fault");
+  EXPECT_EQ(mark_of(expect_error(Code::kInvalidArgument, db.query("select ?::uuid", "x"))), "fault");
   EXPECT_EQ(mark_of(expect_error(Code::kInternal, db.query("select * from missing"))), "fault");
   const auto raise = [&](const char* what) { return db.execute(fmt::format("do $$ begin raise {}; end $$", what)); };
   EXPECT_EQ(mark_of(expect_error(Code::kResourceExhausted, raise("disk_full"))), "fault");
-  EXPECT_EQ(mark_of(expect_error(Code::kFailedPrecondition, raise("'we are closed'"))), "public");
+  EXPECT_EQ(mark_of(expect_error(Code::kFailedPrecondition, raise("'we are closed'"))), "fault");
   EXPECT_EQ(mark_of(expect_error(Code::kNotFound, Database::open({.url = url_ + "_missing"}))), "fault");
   EXPECT_EQ(mark_of(expect_error(Code::kUnauthenticated, Database::open({.url = url_ + "?password=x"}))), "fault");
   const Error own = expect_error(Code::kNotFound, db.transaction([](Transaction& tx) {

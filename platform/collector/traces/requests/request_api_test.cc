@@ -248,7 +248,7 @@ TEST_F(RequestApiTest, refuses_a_query_beyond_the_concurrency_limit) {
     status = response.status;
   });
   EXPECT_TRUE(ran.has_value());
-  EXPECT_EQ(status, 429);
+  EXPECT_EQ(status, 503);
   get("");
 }
 
