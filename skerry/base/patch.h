@@ -6,6 +6,8 @@
 //   Patch<std::string> bio = nullptr;
 //   std::optional<std::string> stored = "gardener";
 //   bio.apply_to(stored);  // nullopt
+//
+// A value replaces the whole member, unlike in JSON Merge Patch: a nested struct's missing members get their defaults.
 #pragma once
 
 #include <concepts>

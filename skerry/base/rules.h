@@ -11,6 +11,14 @@
 //     static constexpr auto kRules = rules(field(&NewArticle::title).length(1, 200));
 //   };
 //   BOOST_DESCRIBE_STRUCT(NewArticle, (), (title, tag_list))
+//
+// A derived struct inherits these declarations; a nested one has its own. A struct without rules may stop at its first
+// invalid field, so give it an empty rules() to get them all. Patterns have no lookaround or backreferences.
+//
+// OpenAPI has the rules, required fields and defaults of a request, but not check(), validate(), or the range of a
+// duration or of a Decimal that is a string. In a response, each member that is always written is required; if the
+// request's schema differs, its name ends in "Input". The defaults of a configuration supply every key outside arrays,
+// so use min_length(1) there rather than required().
 #pragma once
 
 #include <concepts>
@@ -66,7 +74,9 @@ using JsonNames = internal::JsonNames;
 /// For a struct's `kJsonNulls`: whether its empty optionals are left out (kOmit, the default) or null (kWrite).
 using JsonNulls = internal::JsonNulls;
 /// For a struct's `kJsonTag`, which tells it from the other structs of a std::variant: JsonTag("card") is written as
-/// "type":"card", and JsonTag("card", "kind") as "kind":"card".
+/// "type":"card", and JsonTag("card", "kind") as "kind":"card". Such a member is required unless it is optional or
+/// defaulted(). An unknown tag is an error, unless the last alternative is boost::json::value. A configuration cannot
+/// hold a variant, and an event can only as a member.
 using JsonTag = internal::JsonTag;
 
 /// The rules of one member, made by field(). For an optional or a Patch, they apply to its value if it has one.
@@ -125,11 +135,14 @@ class FieldRules {
 
   /// The key must be present, even if the default is valid. An optional may still be null.
   constexpr FieldRules required() { return set(whole().is_required, true); }
-  /// The key may be missing, although the default is empty. The default must still meet the rules.
+  /// The key may be missing, although the default is empty. The default must still meet the rules. A string, a time or
+  /// another class needs this, because C++ does not show whether its empty value comes from an initializer. The strings
+  /// of a struct with kRequiredFields do not.
   constexpr FieldRules defaulted() { return set(whole().is_defaulted, true); }
   /// An optional or a Patch may be absent, but not null.
   constexpr FieldRules not_null() { return set(whole().constraints.refuses_null, true); }
-  /// Your own rule, which runs once the others hold, and also once on the default. Schemas do not show it.
+  /// Your own rule, which runs once the others hold, and also once on the default. Schemas do not show it. A member may
+  /// have four.
   constexpr FieldRules check(bool (*holds)(const typename internal::Present<Member>::type&), std::string_view problem) {
     SKERRY_CHECK(whole().check_count < internal::kMaxChecksPerMember, "too many checks for one member; combine them");
     whole().checks[whole().check_count++] = {holds, problem};

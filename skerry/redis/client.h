@@ -8,6 +8,20 @@
 //
 // A command is sent again only if it did not run or only reads. If the connection fails while a write is in flight,
 // the call fails with UNAVAILABLE and the detail "outcome" = "unknown".
+//
+// During a failover, or while a server loads its data, a call is retried for up to ClientOptions::timeout. Once a
+// server is known to be down, calls fail fast. The caller's deadline applies, but a command that is already queued
+// still runs. Other errors are UNAUTHENTICATED for a wrong password or certificate, PERMISSION_DENIED for an ACL rule,
+// and RESOURCE_EXHAUSTED, which names the limit. An error reply keeps its prefix in the detail "redis_error".
+//
+// In a cluster, the client follows MOVED and ASK, and the keys of one command, script or transaction need the same
+// {hash tag}. With sentinels, it asks for the primary after each failure and every 250 ms while it is in use, and
+// follows the newest epoch whose primary answers. So list all sentinels, and allow their user SENTINEL MASTER. Any
+// failover can lose the latest writes. It fails blocking commands with UNAVAILABLE, and moves watches and
+// subscriptions.
+//
+// The client does not support reading from replicas, SSUBSCRIBE, CLIENT TRACKING or MONITOR. Its spans have the
+// command's name and the server's address, but no keys or values.
 #pragma once
 
 #include <chrono>
@@ -36,7 +50,10 @@ class Client {
   /// Checks the options and loads the TLS files. Connections are opened on first use.
   static Result<Client> make(ClientOptions options);
 
-  /// Runs a command. An error reply fails the task. A blocking command gets a connection of its own.
+  /// Runs a command. An error reply fails the task. A blocking command gets a connection of its own. Cancelling it
+  /// closes that connection, and loses an element that is popped at that moment. The blocking commands of server
+  /// modules are not recognised, so give them a client of their own. Commands that would change a shared connection,
+  /// such as SELECT, MULTI and SUBSCRIBE, are refused.
   Task<Reply> call(Command command) const;
   template <class... Args>
   SKERRY_COPIES_ARGUMENTS Task<Reply> call(std::string_view name, const Args&... arguments) const {
@@ -56,10 +73,13 @@ class Client {
     return run_script(script, Command("EVALSHA", script.digest(), keys.size(), keys, arguments...));
   }
 
-  /// Sends the commands together and returns one reply for each, which may be an error. Not atomic.
+  /// Sends the commands together and returns one reply for each, which may be an error. Not atomic. WAIT covers only
+  /// the writes before it in the same pipeline. In a cluster, a pipeline may span nodes unless it holds a blocking
+  /// command, and redirected commands may run out of order.
   Task<std::vector<Reply>> pipeline(std::vector<Command> commands) const;
   /// Runs the commands between MULTI and EXEC. Fails, with nothing run, if the server rejects one while queuing. Redis
-  /// does not roll back: a command that fails while running has an error reply, and the others take effect.
+  /// does not roll back: a command that fails while running has an error reply, and the others take effect. If an ACL
+  /// rule forbids MULTI, they run one by one, and the call fails with PERMISSION_DENIED and the "outcome" "unknown".
   Task<std::vector<Reply>> transaction(std::vector<Command> commands) const;
   /// An optimistic transaction. Watches the keys, calls `prepare`, which reads with this client, and runs the commands
   /// that it returns. Starts over if a key has changed, and fails with ABORTED after kMaxWatchAttempts.
@@ -71,7 +91,8 @@ class Client {
   /// Passes the keys that match a glob pattern to `visit`, in batches, from every primary. A key may appear twice.
   Task<> scan(std::string pattern, std::function<Task<>(std::vector<std::string>)> visit) const;
 
-  /// Returns once the server has confirmed the subscription.
+  /// Returns once the server has confirmed the subscription. It subscribes again after a lost connection. The messages
+  /// in between are lost; see SubscribeOptions::report_gaps.
   Task<Subscription> subscribe(SubscribeOptions options) const;
 
  private:

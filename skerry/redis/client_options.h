@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The options of redis::Client. docs/build/cache.md lists the URL forms.
+// The options of redis::Client.
 #pragma once
 
 #include <chrono>
@@ -12,7 +12,14 @@
 namespace skerry::redis {
 
 struct ClientOptions {
-  /// For example, "redis://user:password@host:6379/0", "rediss+cluster://a,b" or "redis+sentinel://a,b/primary".
+  /// For example, "redis://user:password@host:6379/0", "rediss+cluster://a,b" or "redis+sentinel://a,b/primary". One
+  /// reachable node of a cluster is enough, and sentinels have the default port 26379. A database's number follows the
+  /// host or the primary's name. A socket is "redis+unix:///run/redis.sock?db=2" or "unix:///run/redis.sock". "rediss"
+  /// uses TLS, and "valkey" and "valkeys" mean the same as "redis" and "rediss".
+  ///
+  /// The parameters `ca`, `cert` and `key` name PEM files. `server_name` is the name in every server's certificate, for
+  /// nodes that announce IP addresses. `sentinel_user` and `sentinel_password` log in to the sentinels, and
+  /// `protocol=2` selects RESP2. Percent-encode special characters.
   std::string url;
   /// How long to wait for a connection and for a server that sends nothing, and how long to retry during a failover.
   std::chrono::milliseconds timeout = std::chrono::seconds(5);
@@ -33,7 +40,8 @@ struct ClientOptions {
   std::size_t max_pending_calls = 65'536;
   /// The connections per worker and server for blocking commands, watches and subscriptions.
   std::size_t max_dedicated_connections = 64;
-  /// The memory that one reply may take.
+  /// The memory that one reply may take. A larger one fails with RESOURCE_EXHAUSTED, and breaks the connection for the
+  /// other calls.
   std::size_t max_reply_bytes = 512 * 1024 * 1024;
   /// The memory per connection for unsent commands, and for the unread messages of a subscription.
   std::size_t max_buffered_bytes = 64 * 1024 * 1024;

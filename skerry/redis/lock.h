@@ -23,7 +23,9 @@ struct LockOptions {
 };
 
 /// Takes the lock, runs work(token), and releases the lock however the work ends. Each holder of a name gets a higher
-/// token than those before it. Not reentrant, and waiters have no order.
+/// token than those before it. Not reentrant, and waiters have no order. The lock is the key "lock:NAME", and is lost
+/// if no renewal succeeds in 90 % of the lease. Tokens also rise after Redis has lost its data, unless its clock has
+/// gone back too.
 ///
 /// Errors: those of the work and of Redis, and ABORTED with the detail "lock". That is "busy" if the work did not start
 /// within `wait_timeout`, and "lost" if the lock was taken away or could not be renewed, which cancels the work.

@@ -54,8 +54,16 @@ struct StreamGroupOptions {
 
 /// Runs the handler for each entry, on the calling worker thread, and acknowledges the entry if it succeeds. An entry
 /// that fails with INVALID_ARGUMENT or UNIMPLEMENTED is a dead letter at once. Runs until cancelled, which cancels the
-/// handlers and hands their entries back. Waits out outages. Fails if the options are invalid, the key is no stream,
-/// or Redis rejects the credentials or the permissions.
+/// handlers and hands their entries back. Waits out outages. Fails if the options are invalid, the key is no stream, or
+/// Redis rejects the credentials or the permissions.
+///
+/// Any member retries a failed entry, and later entries pass it. A crash counts as an attempt for each entry that the
+/// member held; a stop does not. A handler that stays in blocking() beyond `claim_timeout` runs beside its own retry. A
+/// dead letter has the added fields "skerry-id" and "skerry-error"; XADD it to the stream to run it again, for every
+/// group. If Redis loses the group, a member creates it again, where "$" is the end at that member's start.
+///
+/// Acknowledged entries stay in the stream, so trim it, but leave room for a backlog: an entry that is trimmed before
+/// the group has read it is lost without a dead letter. Entries carry no trace.
 Task<> consume_stream(Client client, StreamGroupOptions options, std::function<Task<>(StreamEntry)> handler);
 
 }  // namespace skerry::redis

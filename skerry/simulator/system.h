@@ -6,6 +6,11 @@
 //
 // Each run is a process of its own. The functions below may capture the test's variables by reference: every run starts
 // with the values that prepare() left, and the test itself never sees a change.
+//
+// A system has at most 240 instances, each on port 8080 of its own host. It is at rest although scheduled events, jobs,
+// or tasks with a delay of 100 s or more are still to come. Once all `eventually` rules are true, they are checked
+// twice more, and until each of their requests has reached every instance, unless a rule changes a table by other means
+// than a GET.
 #pragma once
 
 #include <chrono>

@@ -15,8 +15,8 @@
 //
 // Errors of all calls: ALREADY_EXISTS for a UNIQUE or primary key violation; FAILED_PRECONDITION for other constraints;
 // UNAVAILABLE for a locked file or an unreachable server; RESOURCE_EXHAUSTED for a full disk or too many rows; INTERNAL
-// for invalid SQL or mismatched types; UNKNOWN if a write may or may not have committed. docs/build/sql.md has the full
-// list. Their messages are private: a server logs them and does not send them to its clients.
+// for invalid SQL or mismatched types; UNKNOWN if a write may or may not have committed. docs/reference/sql.md has the
+// full list. Their messages are private: a server logs them and does not send them to its clients.
 //
 // A statement that the database rejects changes nothing. In a Transaction, a write whose returned rows do not fit the
 // call has already run: let the error propagate to roll it back.
@@ -114,6 +114,11 @@ class Executor {
   /// Passes each row of a SELECT to consume(T), which returns a Task<>. Only a small batch of rows is in memory at a
   /// time, and max_rows does not apply. consume() may run other statements; its error ends the stream and is returned
   /// unchanged. A timeout applies to each batch. A transaction that has streamed a row is not retried.
+  ///
+  /// A batch has at most 512 rows and about 1 MiB. A stream reads one snapshot, except in a transaction on SQLite,
+  /// where it may see what consume() writes. SQLite runs `max_readers` streams at once, and a pool gives three quarters
+  /// of its connections to them; one more waits, and then fails with UNAVAILABLE. consume() may take three quarters of
+  /// `idle_transaction_timeout` for each row. MySQL computes the whole result before it sends the first row.
   template <class T = Row, class F>
   Task<> stream(Query statement, F consume) {
     co_await stream_rows(std::move(statement.call_), [&consume](Row row) -> Task<> {

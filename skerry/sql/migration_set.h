@@ -4,6 +4,15 @@
 // skerry_add_migrations compiles one into the program. See docs/build/migrations.md.
 //
 //   co_await db.migrate(sql::MigrationSet::from_folder("migrations"));
+//
+// A file's name starts with its version: 0001_users.sql, 000001_users.up.sql, 20240115103000_users.sql, or Flyway's
+// V1.2__users.sql. Versions are compared as numbers. Down files (.down.sql, U1__), README.md, hidden files and editors'
+// backups are ignored, and so is a section from "-- +goose Down", "-- +migrate Down", "-- migrate:down", or "-- Down"
+// after "-- Up". Whatever would be skipped by mistake is refused: a file without a version or in a subfolder, two with
+// one version, another ending, a comment that only resembles those above, or "${" in a string of a Flyway file.
+//
+// Files are UTF-8 or UTF-16. Line endings become LF, also inside strings. The checksum ignores the encoding, line
+// endings, white space at both ends, and a down section.
 #pragma once
 
 #include <chrono>

@@ -30,9 +30,11 @@ enum class Isolation : std::uint8_t { kReadCommitted, kRepeatableRead, kSerializ
 /// These also apply to MySQL, except for `session_state` and those with "shared" in their name; see
 /// docs/build/databases.md.
 struct PostgresOptions {
-  /// The size of the pool, for all workers together. Connections are opened on demand. Replicas have a second pool.
+  /// The size of the pool, for all workers together. Connections are opened on demand. Replicas have a second pool. It
+  /// starts with up to two, grows while calls keep waiting, and closes the further ones after 10 s without use.
   std::size_t max_connections = 10;
-  /// The servers behind Database::replica(): a URL with one or more hosts.
+  /// The servers behind Database::replica(): a URL with one or more hosts. New connections go to them in turn. If none
+  /// is reachable they go to the primary, and stay there for up to `max_lifetime`.
   std::string replica_url = {};
   /// The isolation level of transactions, batches and single writes.
   Isolation isolation = Isolation::kSerializable;
@@ -57,9 +59,13 @@ struct PostgresOptions {
   std::string time_zone = "UTC";
   /// Schemas that are searched after DatabaseOptions::schema, such as "public" for extensions that services share.
   std::vector<std::string> shared_schemas = {};
-  /// How many reads of different callers may travel over one connection together, which saves system calls. Only
-  /// reads that have been quick do so, and one that holds up the others is cancelled and runs again alone. The default
-  /// is 16, except in a simulation; 1 turns it off.
+  /// How many reads of different callers may travel over one connection together, which saves system calls. Only reads
+  /// that have been quick do so, and one that holds up the others is cancelled and runs again alone. The default is 16,
+  /// except in a simulation; 1 turns it off. It cannot change while the database is open.
+  ///
+  /// Writes, transactions, reads with a timeout of their own and reads behind a pooler never share. Nor does any read
+  /// while the database has a function that could catch the cancellation: one in PL/pgSQL that names query_canceled or
+  /// its class, or one in another procedural language. The log then names it.
   std::size_t max_shared_reads = internal::default_shared_reads();
 };
 
@@ -82,7 +88,8 @@ struct DatabaseOptions {
   /// Refuses SQL that is valid but seldom meant, instead of logging a warning; see docs/reference/sql.md.
   /// On SQLite, it also gives current_timestamp the text of a Timestamp, so that the two can be compared.
   bool strict = true;
-  /// If positive, a call that takes at least this long is logged as a warning, with its SQL but without any values.
+  /// If positive, a call that takes at least this long is logged as a warning, with its SQL but without any values. The
+  /// time includes the wait for a connection, but not a stream's function.
   std::chrono::milliseconds slow_query_threshold{0};
 };
 

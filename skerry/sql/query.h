@@ -117,6 +117,10 @@ class Query {
 
   /// Fails the statement, and its transaction, with DEADLINE_EXCEEDED if it runs for longer. The wait for a connection
   /// does not count. It replaces PostgresOptions::statement_timeout, but an earlier deadline of the task still applies.
+  /// A limit of zero or less always fails; milliseconds::max() is none. The server's own statement_timeout applies too.
+  ///
+  /// On SQLite, a write that shares its commit with an earlier transaction runs to its end before it fails. On
+  /// PostgreSQL, a statement that runs outside a transaction, such as DDL, fails with UNKNOWN.
   Query& timeout(std::chrono::milliseconds limit);
 
  private:

@@ -21,6 +21,8 @@ class JsonWriter;
 namespace skerry::sql {
 
 /// An exact number with all its digits, such as "19.90". On SQLite, compare and sort it with `collate decimal`.
+/// It is read with at most 131,072 digits before the point and 16,383 after it. A boost::json::value or a configuration
+/// holds a number as a double, so write a string there.
 ///
 /// +, - and * are exact, and also take integers. They panic if an operand is unset or no number, or if it or the result
 /// has more than kMaxDigits; the rule precision() keeps such input out.

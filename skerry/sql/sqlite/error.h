@@ -11,7 +11,7 @@ struct sqlite3;
 
 namespace skerry::sql::internal {
 
-/// Returns the error for the last failure of `connection`, whose extended result code is `code`. docs/build/sql.md
+/// Returns the error for the last failure of `connection`, whose extended result code is `code`. docs/reference/sql.md
 /// lists the mapping. The detail "sqlite" holds the name of the code.
 Error sqlite_error(sqlite3* connection, int code, std::string_view what);
 
