@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/resource.h>
 
 #include <algorithm>
 #include <map>
@@ -22,17 +21,10 @@
 #include "skerry/base/version.h"
 #include "skerry/disk/internal/replace_file.h"
 #include "skerry/disk/posix_disk.h"
+#include "skerry/net/internal/descriptors.h"
 
 namespace skerry::platform::backup {
 namespace {
-
-// A cut keeps every segment of the broker open.
-void raise_descriptor_limit() {
-  rlimit files{};
-  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
-  files.rlim_cur = files.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &files);
-}
 
 Result<Stores> find_stores(const Path& data, std::vector<std::string>& warnings) {
   Result<Stores> stores = read_stores(data);
@@ -246,7 +238,8 @@ Result<TakenBackup> take_backup(const BackupOptions& options) {
   Result<> done = remove_tree(unfinished);
   if (done) done = make_owned_folder(unfinished);
   if (!done) return fail(std::move(done));
-  raise_descriptor_limit();
+  // A cut keeps every segment of the broker open.
+  net::internal::raise_descriptor_limit();
   Result<Cut> cut = take_cut(*sources, options.lock_timeout);
   if (!cut) return fail(std::move(cut));
   if (Result<> saved = save_cut(*std::move(cut), unfinished, std::move(manifest), *identity); !saved)
