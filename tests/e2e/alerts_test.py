@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A fault in the shop raises one alert that names it: the walk-through of docs/operate/alerts.md."""
+"""A fault in the shop raises one alert that names it, with the short windows of examples/shop/alerts.yaml."""
 
 import contextlib
 import os

@@ -27,13 +27,11 @@ class Alone(Standalone):
         return running.request(self.engine.admin, method, path)
 
     def test_it_stops_gracefully_whatever_its_libraries_do_with_signals(self):
-        for edition in ("", "2027"):
-            self.launch(SKERRY_EDITION=edition)
-            self.assertEqual(self.engine.get("/engine/child").body, b"true" if edition else b"false")
-            if edition:
-                self.assertEqual(self.engine.get("/take-sigterm").status, 204)
-            self.assertEqual(self.engine.stop(), 0)
-            self.assertIn('"stopped"', self.engine.output())
+        self.launch()
+        self.assertEqual(self.engine.get("/engine/child").body, b"true")
+        self.assertEqual(self.engine.get("/take-sigterm").status, 204)
+        self.assertEqual(self.engine.stop(), 0)
+        self.assertIn('"stopped"', self.engine.output())
 
     def test_it_is_alive_but_not_ready_while_it_loads_and_can_be_stopped(self):
         (self.folder / "slow").touch()
@@ -78,7 +76,7 @@ class Alone(Standalone):
         script = f"""from ctypes import *
 square = CFUNCTYPE(c_int, c_int)(lambda n: n * n)
 print("ended with", CDLL({library!r}).serve_until_asked(b{address!r}, square))"""
-        host = self.start(sys.executable, "-c", script, SKERRY_EDITION="2027")
+        host = self.start(sys.executable, "-c", script)
         host.wait_for('"serving"')
         self.assertEqual(running.request(f"http://{address}", "GET", "/square/12").json, 144)
         running.request(f"http://{address}", "POST", "/stop")
@@ -104,7 +102,7 @@ class OnThePlatform(Project):
         return str(path)
 
     def launch(self, before="", environment=None, **entry):
-        self.save({"name": "engine", "program": self.version("first", before), **entry}, edition=2027,
+        self.save({"name": "engine", "program": self.version("first", before), **entry},
                   gateway={"routes": [{"path_prefix": "/engine", "service": "engine"}]})
         self.start("run", data=self.folder / "data", **(environment or {}))
 

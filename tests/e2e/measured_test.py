@@ -29,7 +29,6 @@ class Measured(Supervised):
                 command("plain", instances=2, slo=SLO, limits={"open_files": 200}),
                 command("traced", instances=2, slo=SLO, env=SDK), command("wrapped", sidecar=True),
                 command("named", env={"OTEL_RESOURCE_ATTRIBUTES": "a=b, service.instance.id=mine"})]
-    ENVIRONMENT = {"SKERRY_EDITION": "2027"}
     SECTIONS = {"telemetry": QUICK_TELEMETRY | {"alerts": {"evaluation_interval": "1s", "generated_rules": RULES}}}
 
     def values(self, query: str, label: str = "instance") -> dict[str, float]:

@@ -186,7 +186,7 @@ class MetricsTest(Standalone):
         self.assert_peak_below_512_mb(collector)
 
     def test_the_collector_raises_alerts_for_its_own_troubles(self) -> None:
-        rules = {"platform": True, "down_for": "0s", "rate_window": "1m"}
+        rules = {"down_for": "0s", "rate_window": "1m"}
         collector, otlp, query = self.collector(
             {"scrape": {"interval": "100ms"}, "services": {"cart": {"max_series": 3}}},
             alerts={"evaluation_interval": "100ms", "generated_rules": rules}, min_free_space="1000000GB")

@@ -5,11 +5,13 @@ import base64
 import hmac
 import json
 import time
+from typing import Any
 
 import running
 from alerting import QUICK_ROUTE, Alerting, skerry
 from log_collector import Collector
 from running import wait_until
+from standalone import Program
 
 ALERT = {"labels": {"alertname": "DiskFull", "service": "order", "severity": "warning"},
          "annotations": {"summary": "the disk of order is full"}}
@@ -210,6 +212,10 @@ class Receivers(Alerting):
 
 
 class RuleFiles(Alerting):
+    def groups_of_files(self, collector: Program) -> list[dict[str, Any]]:
+        groups = collector.get("/api/v1/rules?type=alert").json["data"]["groups"]
+        return [group for group in groups if group["file"].endswith(".rules")]
+
     def test_files_are_reloaded_and_an_invalid_one_is_refused(self) -> None:
         rules = self.folder / "a.rules"
         rules.write_text(RULES.format(name="First", pending="100ms"))
@@ -224,7 +230,7 @@ class RuleFiles(Alerting):
         warnings = wait_until("a warning", lambda: collector.get("/api/v1/rules").json.get("warnings"))
         self.assertIn("a.rules: line 8: groups[0].rules[1].for: ", warnings[0])
         self.assertIn("line 8", skerry("rules", "check", "--project", str(self.folder / "skerry.yaml")).stderr)
-        (rule,) = collector.get("/api/v1/rules?type=alert").json["data"]["groups"][0]["rules"]
+        (rule,) = self.groups_of_files(collector)[0]["rules"]
         self.assertEqual((rule["name"], rule["state"], rule["health"]), ("First", "firing", "ok"))
 
         rules.write_text(RULES.format(name="Second", pending="0s"))
@@ -233,7 +239,7 @@ class RuleFiles(Alerting):
         self.receiver.wait("/hook", 4)
         seen = sorted((post.json["groupLabels"]["alertname"], post.json["status"]) for post in self.receiver.posts)
         self.assertEqual(seen, [(name, status) for name in ("First", "Second") for status in ("firing", "resolved")])
-        wait_until("the group is gone", lambda: collector.get("/api/v1/rules").json["data"]["groups"] == [])
+        wait_until("the group is gone", lambda: self.groups_of_files(collector) == [])
 
     def test_a_rule_on_logs_fires_records_and_resolves(self) -> None:
         errors = 'sum by (service_name) (count_over_time({level="error"} |= "declined" [1h]))'
@@ -252,7 +258,7 @@ class RuleFiles(Alerting):
         for path in (alert["generatorURL"].removeprefix(collector.url), "/api/v1/query?query=declined"):
             (series,) = wait_until(path, lambda path=path: collector.get(path).json["data"]["result"])
             self.assertEqual(series["value"][1], "2")
-        groups = collector.get("/api/v1/rules?type=alert").json["data"]["groups"]
+        groups = self.groups_of_files(collector)
         self.assertEqual([(rule["query"], rule.get("language")) for group in groups for rule in group["rules"]],
                          [(expression, "logql"), ("answer > 1", None)])
         sender.export("order", [{"body": {"stringValue": "repaired"}}])

@@ -46,11 +46,10 @@ class Problems(Standalone):
         (self.folder / "web.py").write_text(WEB)
         self.dev = None
 
-    def launch(self, edition=2027, **alerts):
+    def launch(self, **alerts):
         receiver = {"name": "team", "webhook_configs": [{"url": self.receiver.url + "/hook"}],
                     "slack_configs": [{"api_url": self.receiver.url + "/slack"}]}
         (self.folder / "skerry.yaml").write_text(json.dumps({
-            "edition": edition,
             "telemetry": {"alerts": {"receivers": [receiver], "problems": QUICK} | alerts,
                           "analysis": {"span_metrics": {"interval": "500ms"}},
                           "metrics": {"scrape": {"interval": "500ms", "timeout": "500ms"}}},
@@ -175,8 +174,8 @@ class Problems(Standalone):
         wait_until("the later problem", lambda: self.heard(service="web"))
         self.assertEqual(self.heard(service="hello"), [])
 
-    def test_without_the_edition_only_rules_are_sent(self):
-        self.launch(edition="none", evaluation_interval="200ms", generated_rules={"down_for": "5s"},
+    def test_with_problems_turned_off_only_rules_are_sent(self):
+        self.launch(problems={"enabled": False}, evaluation_interval="200ms", generated_rules={"down_for": "5s"},
                     route={"group_wait": "0s"})
         wait_until("it is scraped", lambda: self.api("v1/query?query=up%7Bjob=%22hello%22%7D==1")["data"]["result"])
         self.ctl("stop", "hello")
@@ -244,7 +243,7 @@ class Page(InChromium):
     def test_the_link_of_a_message_shows_the_evidence_as_text(self):
         receiver = self.enterContext(MockReceiver())
         team = {"name": "team", "webhook_configs": [{"url": receiver.url + "/hook"}]}
-        self.start({"edition": 2027, "telemetry": {"alerts": {"receivers": [team], "problems": QUICK}}})
+        self.start({"telemetry": {"alerts": {"receivers": [team], "problems": QUICK}}})
         wait_until("the message", lambda: export_calls(self.dev, ["till", "bank"], "POST /pay", error=MARKUP)
                    and receiver.at("/hook"), interval=0.2)
         first = self.open()

@@ -31,6 +31,17 @@ def source_line(function):
     return next(number for number, line in enumerate(lines, 1) if f" {function}(" in line)
 
 
+class WithoutRegistry(Standalone):
+    def test_a_collector_refuses_profiles_that_it_cannot_take(self):
+        (self.folder / "skerry.yaml").write_text("telemetry: {profiles: {enabled: true}}")
+        anywhere = "127.0.0.1:0"
+        collector = self.start(binary("skerry"), "collector", str(self.folder / "skerry.yaml"), "--data",
+                               str(self.folder / "data"), "--listen", anywhere, "--listen-http", anywhere,
+                               "--listen-query", anywhere)
+        self.assertNotEqual(collector.wait(), 0)
+        self.assertIn("start it with --etcd URL", collector.output())
+
+
 class AdminPort(Standalone):
     def test_profiles_are_served_only_there_and_refuse_bad_parameters(self):
         service = start_hungry(self)

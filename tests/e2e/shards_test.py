@@ -32,7 +32,7 @@ class Leases(Standalone):
 
     def launch(self, *options, **variables):
         address, admin = running.free_address(), running.free_address()
-        usual = {"SKERRY_EDITION": "2027", "SHARD_HOLD": str(self.hold), "SHARD_KEYS": "false"}
+        usual = {"SHARD_HOLD": str(self.hold), "SHARD_KEYS": "false"}
         one = self.start(binary("e2e-shard"), "--listen", address, "--admin", admin, "--etcd", self.registry,
                          "--workers", "1", *options, **(usual | variables))
         one.url, one.admin = f"http://{address}", f"http://{admin}"
@@ -74,7 +74,7 @@ class Leases(Standalone):
         self.assertTrue(one.ready())
 
     def test_a_stopping_leader_keeps_its_role_until_its_work_ends(self):
-        leader = self.launch(SKERRY_EDITION="")
+        leader = self.launch()
         leader.wait_for("sweeping")
         other = self.launch()
         self.hold.touch()
@@ -122,7 +122,7 @@ class Leases(Standalone):
 
 class Slots(Project):
     def save_shard(self, *others, **entry):
-        self.save({"name": "shard", "program": binary("e2e-shard"), **entry}, *others, edition=2027,
+        self.save({"name": "shard", "program": binary("e2e-shard"), **entry}, *others,
                   gateway={"routes": [{"path_prefix": "/shard", "service": "shard"}]})
 
     def launch(self, *others, **entry):

@@ -195,7 +195,7 @@ class System(contextlib.ExitStack):
         self.partner = self.enter_context(Partner())
         self.postgres = postgres_server.PostgresServer()
         self.authority = authority.Authority(self.folder)
-        self.project: dict[str, Any] = {"edition": 2027, "telemetry": {"alerts": {"receivers": [
+        self.project: dict[str, Any] = {"telemetry": {"alerts": {"receivers": [
             {"name": "team", "webhook_configs": [{"url": self.receiver.url + "/hook"}]}]}}}
         self.arguments: list[str | pathlib.Path] = [self.folder / "skerry.yaml"]
         self.launcher: list[str | pathlib.Path] = []
