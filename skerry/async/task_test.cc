@@ -148,7 +148,7 @@ TEST(Task, a_task_that_was_never_awaited_runs_nothing_and_frees_its_arguments) {
   std::vector<std::string> log;
   bool ran = false;
   {
-    auto task = [](Witness, bool* flag) -> Task<> {
+    [[maybe_unused]] auto task = [](Witness, bool* flag) -> Task<> {
       *flag = true;
       co_return;
     }(Witness(&log, "argument"), &ran);
