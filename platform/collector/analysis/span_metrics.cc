@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "platform/collector/analysis/peers.h"
-#include "platform/collector/storage/clock_jumps.h"
 #include "platform/collector/traces/store/segment_format.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/telemetry/attribute.h"
 
@@ -269,7 +269,7 @@ std::map<std::string, std::vector<MetricPoint>> SpanMetrics::collect(Timestamp n
   const std::lock_guard lock(mutex_);
   // After a jump back, the store starts afresh. After a small step, it would reject the samples, and new series would
   // lose their zero.
-  if (std::chrono::milliseconds(last_collected_ - now) >= kMinClockJump) last_collected_ = now;
+  if (std::chrono::milliseconds(last_collected_ - now) >= skerry::internal::kMinClockJump) last_collected_ = now;
   if (now <= last_collected_ + 1) return points;
   now_ = now;
   pairs_.expire(now);

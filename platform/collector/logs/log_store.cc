@@ -109,7 +109,8 @@ Result<> LogStore::load() {
       service_named(service).adopt(std::move(file));
     }
   }
-  if (newest > 0) clock_.resume(RetentionClock::Time(std::chrono::nanoseconds(newest)), options_.retention);
+  if (newest > 0)
+    clock_.resume(skerry::internal::RetentionClock::Time(std::chrono::nanoseconds(newest)), options_.retention);
   return {};
 }
 
@@ -211,7 +212,7 @@ void LogStore::maintain() {
   remover_.retry();
   // Somebody may have deleted it to free space. If this fails, the writes report it.
   (void)disk_.create_directories(directory_);
-  const RetentionClock::Time now = clock_.read();
+  const skerry::internal::RetentionClock::Time now = clock_.read();
   const std::lock_guard lock(mutex_);
   for (const auto& [name, service] : services_) {
     service->seal_if_due(std::chrono::nanoseconds(now.time_since_epoch()).count());

@@ -23,10 +23,10 @@
 #include <vector>
 
 #include "platform/collector/logs/log_query.h"
-#include "platform/collector/storage/clock_jumps.h"
 #include "platform/collector/storage/file_remover.h"
 #include "platform/collector/storage/file_system.h"
 #include "platform/collector/storage/storage_rule.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/base/result.h"
 #include "skerry/disk/disk.h"
 
@@ -158,7 +158,7 @@ class LogStore {
   const FreeSpace free_space_;
   std::atomic<std::uint64_t> last_sequence_{0};
   mutable std::atomic<std::uint64_t> damaged_blocks_{0};
-  RetentionClock clock_;
+  skerry::internal::RetentionClock clock_;
   std::vector<Error> unreadable_files_;
   std::uint64_t synced_sequence_ = 0;
 

@@ -101,7 +101,8 @@ void SeriesStore::resume_clock() {
     });
   }
   if (newest == 0 || newest >= sample_time_now()) return;
-  context_->clock.resume(RetentionClock::Time(std::chrono::milliseconds(newest)), settings().retention);
+  context_->clock.resume(skerry::internal::RetentionClock::Time(std::chrono::milliseconds(newest)),
+                         settings().retention);
 }
 
 Result<> SeriesStore::load() {

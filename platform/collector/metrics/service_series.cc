@@ -108,7 +108,7 @@ Result<> ServiceSeries::adopt(std::unique_ptr<Head> head, std::unique_ptr<HeadLo
 
 // The head would refuse every sample as out of order until the clock has caught up.
 bool ServiceSeries::has_clock_gone_back(Timestamp now) const {
-  return std::chrono::milliseconds(written_at_ - now) >= kMinClockJump;
+  return std::chrono::milliseconds(written_at_ - now) >= skerry::internal::kMinClockJump;
 }
 
 bool ServiceSeries::is_cut_due(Timestamp now) const {

@@ -19,9 +19,9 @@
 #include "platform/collector/metrics/block.h"
 #include "platform/collector/metrics/head_log.h"
 #include "platform/collector/metrics_settings.h"
-#include "platform/collector/storage/clock_jumps.h"
 #include "platform/collector/storage/file_remover.h"
 #include "platform/collector/storage/stored_service.h"
+#include "skerry/base/internal/clock_jumps.h"
 
 namespace skerry::platform::collector::tsdb {
 
@@ -42,7 +42,7 @@ struct StoreContext {
   std::atomic<std::uint64_t> evicted_exemplars{0};
   /// The size of the log records that are only in memory.
   std::atomic<std::uint64_t> unsaved_bytes{0};
-  RetentionClock clock = {};
+  skerry::internal::RetentionClock clock = {};
   /// The total quota that applies at present.
   std::atomic<std::uint64_t> total_quota{UINT64_MAX};
   /// How much the logs have grown since the total quota was checked.

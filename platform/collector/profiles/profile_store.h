@@ -16,10 +16,10 @@
 #include <string_view>
 #include <vector>
 
-#include "platform/collector/storage/clock_jumps.h"
 #include "platform/collector/storage/file_remover.h"
 #include "platform/collector/storage/file_system.h"
 #include "platform/collector/storage/storage_rule.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/base/json.h"
 #include "skerry/disk/disk.h"
 
@@ -68,7 +68,7 @@ class ProfileStore {
   const FreeSpace free_space_;
   mutable std::mutex mutex_;
   StorageRule rule_;
-  RetentionClock clock_;
+  skerry::internal::RetentionClock clock_;
   FileRemover remover_;
   std::atomic<std::uint64_t> bytes_{0};
   std::uint64_t last_number_ = 0;

@@ -20,9 +20,9 @@
 
 #include "platform/collector/alert_settings.h"
 #include "platform/collector/alerts/rules/rule_group.h"
-#include "platform/collector/storage/clock_jumps.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/base/internal/throttle.h"
 #include "skerry/telemetry/metrics.h"
 
@@ -103,7 +103,7 @@ class RuleManager {
   Semaphore file_turns_{settings_.max_concurrent_groups};
   /// A slow group of a file needs one of these as well, so that a turn is left for the quick ones.
   Semaphore slow_turns_{std::max<std::size_t>(1, settings_.max_concurrent_groups - 1)};
-  ClockJumps clock_jumps_;
+  skerry::internal::ClockJumps clock_jumps_;
   std::chrono::steady_clock::time_point paused_until_;
   FileContents applied_;
   std::map<GroupKey, Slot> slots_;

@@ -168,7 +168,7 @@ Result<> TraceStore::load() {
   for (const auto& [name, service] : services_) (void)rule_.keep_quota(*service);
   (void)rule_.keep_total_quota(stored_services());
   forget_empty_services();
-  RetentionClock::Time newest;
+  skerry::internal::RetentionClock::Time newest;
   for (const auto& [name, service] : services_) newest = std::max(newest, service->last_written());
   if (!services_.empty()) clock_.resume(newest, options_.retention);
   publish_statistics();
@@ -343,7 +343,7 @@ void TraceStore::expire(std::chrono::system_clock::time_point now) {
   for (const auto& [name, service] : services_) {
     const std::chrono::milliseconds max_age =
         std::min(kMaxSegmentAge, rule_.retention_of(name) / static_cast<int>(kSegmentsPerQuota));
-    const bool has_clock_gone_back = service->active_since() > system_now() + kMinClockJump;
+    const bool has_clock_gone_back = service->active_since() > system_now() + skerry::internal::kMinClockJump;
     const bool has_left = !service->oldest_sealed(now) && age(service->last_written()) >= kFirstSegmentIdleTimeout;
     // Each start opens the last segment anew, which must not keep an idle one from expiring.
     const bool is_old = age(std::min(service->active_since(), service->last_written())) >= max_age;

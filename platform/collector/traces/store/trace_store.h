@@ -27,12 +27,12 @@
 #include <vector>
 
 #include "platform/collector/limits.h"
-#include "platform/collector/storage/clock_jumps.h"
 #include "platform/collector/storage/file_remover.h"
 #include "platform/collector/storage/file_system.h"
 #include "platform/collector/storage/storage_rule.h"
 #include "platform/collector/traces/store/stored_span.h"
 #include "platform/collector/traces/store/trace_query.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/base/result.h"
 #include "skerry/base/unique_fd.h"
 #include "skerry/disk/disk.h"
@@ -166,7 +166,7 @@ class TraceStore {
   const FreeSpace free_space_;
   UniqueFd lock_;
   const std::unique_ptr<SealedSegments> sealed_;
-  RetentionClock clock_;
+  skerry::internal::RetentionClock clock_;
   std::vector<Error> unreadable_files_;
   mutable std::mutex published_mutex_;
   TraceStoreStatistics published_;

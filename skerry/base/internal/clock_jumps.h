@@ -9,7 +9,7 @@
 
 #include "skerry/base/clock.h"
 
-namespace skerry::platform::collector {
+namespace skerry::internal {
 
 /// A smaller step of the wall clock is not a jump.
 inline constexpr std::chrono::minutes kMinClockJump{1};
@@ -46,4 +46,4 @@ class RetentionClock {
   std::chrono::steady_clock::time_point jumped_at_;
 };
 
-}  // namespace skerry::platform::collector
+}  // namespace skerry::internal

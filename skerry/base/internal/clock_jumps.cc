@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/collector/storage/clock_jumps.h"
+#include "skerry/base/internal/clock_jumps.h"
 
 #include <utility>
 
-namespace skerry::platform::collector {
+namespace skerry::internal {
 
 std::chrono::nanoseconds ClockJumps::poll() {
   const auto system_before = std::exchange(system_, system_now());
@@ -30,4 +30,4 @@ RetentionClock::Time RetentionClock::read() {
   return system_now() - lead_;
 }
 
-}  // namespace skerry::platform::collector
+}  // namespace skerry::internal

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/collector/storage/clock_jumps.h"
+#include "skerry/base/internal/clock_jumps.h"
 
 #include <gtest/gtest.h>
 
-namespace skerry::platform::collector {
+namespace skerry::internal {
 namespace {
 
 using namespace std::chrono_literals;
@@ -51,4 +51,4 @@ TEST_F(RetentionClockTest, doubts_a_start_at_which_everything_has_expired) {
 }
 
 }  // namespace
-}  // namespace skerry::platform::collector
+}  // namespace skerry::internal
