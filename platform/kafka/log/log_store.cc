@@ -46,6 +46,18 @@ Error gone(const Error& error) {
                           error.message());
 }
 
+std::optional<Timestamp> newest_record_time(const LogState& state) {
+  std::optional<Timestamp> newest;
+  const auto note = [&newest](Timestamp time) { newest = std::max(newest.value_or(time), time); };
+  for (const auto& [name, topic] : state.topics()) {
+    for (const PartitionLog& partition : topic.partitions) {
+      if (!partition.runs().empty()) note(partition.runs().back().summary.max_timestamp);
+      if (!partition.recent().empty()) note(partition.recent().back().max_timestamp);
+    }
+  }
+  return newest;
+}
+
 // How many times per retention period a group with members is recorded as active.
 constexpr int kTouchesPerRetention = 8;
 
@@ -75,13 +87,22 @@ LogStore::LogStore(disk::Disk& disk, std::unique_ptr<DurableLog> log, LogOptions
     : options_(std::move(options)),
       queue_(std::make_unique<CommitQueue>()),
       reader_(std::make_unique<BatchReader>(disk)),
-      log_(std::move(log)) {}
+      log_(std::move(log)) {
+  const std::optional<Timestamp> newest = newest_record_time(log_->state());
+  if (newest && *newest < now() && options_.defaults.retention.count() >= 0)
+    retention_clock_.resume(*newest, options_.defaults.retention);
+}
 
 LogStore::~LogStore() = default;
 
 Timestamp LogStore::now() const {
   if (options_.clock) return options_.clock();
   return std::chrono::time_point_cast<std::chrono::milliseconds>(system_now());
+}
+
+Timestamp LogStore::expiry_time() {
+  if (options_.clock) return options_.clock();
+  return std::chrono::floor<std::chrono::milliseconds>(retention_clock_.read());
 }
 
 Result<PartitionKey> LogStore::key_of(const TopicPartition& partition) const {
@@ -587,7 +608,7 @@ Task<> LogStore::maintain() {
   const auto expired = co_await expire_offsets().result();
   {
     std::lock_guard lock(mutex_);
-    log_->forget_idle_producers(now() - options_.producer_retention);
+    log_->forget_idle_producers(expiry_time() - options_.producer_retention);
   }
   // Cleaning comes first because it frees the space that compaction may need, and again to merge what that leaves.
   const auto cleaned = co_await clean_segments().result();
@@ -602,13 +623,13 @@ Task<> LogStore::apply_retention() {
   std::optional<storage::Entry> entry;
   {
     std::lock_guard lock(mutex_);
-    entry = log_->retention(now());
+    entry = log_->retention(expiry_time());
   }
   if (entry) co_await commit(*std::move(entry));
 }
 
 Task<> LogStore::expire_offsets() {
-  const Timestamp time = now();
+  const Timestamp time = expiry_time();
   std::vector<std::string> quiet;
   {
     std::lock_guard lock(mutex_);

@@ -31,6 +31,7 @@
 #include "platform/kafka/sasl/scram.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/disk/disk.h"
 
 namespace skerry::platform::kafka::log {
@@ -201,6 +202,8 @@ class LogStore {
   LogStore(disk::Disk& disk, std::unique_ptr<DurableLog> log, LogOptions options);
 
   Timestamp now() const;
+  /// The time by which records, offsets and producers expire. It distrusts a jump of the wall clock.
+  Timestamp expiry_time();
   Result<PartitionKey> key_of(const TopicPartition& partition) const;
   Task<> commit(storage::Entry entry);
   PendingChange begin_commit(storage::Entry entry);
@@ -231,6 +234,7 @@ class LogStore {
   ProducerId next_producer_id_ = 0;  // this and the next member are guarded by producer_ids_lock_
   ProducerId producer_ids_end_ = 0;
   Mutex maintenance_lock_;
+  skerry::internal::RetentionClock retention_clock_;
 
   mutable std::mutex mutex_;  // guards the members below; never held across a suspension
   const std::unique_ptr<DurableLog> log_;

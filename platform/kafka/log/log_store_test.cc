@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "platform/kafka/testing/log_fixture.h"
+#include "skerry/base/clock.h"
 
 namespace skerry::platform::kafka::log {
 namespace {
@@ -306,6 +307,22 @@ TEST(LogStore, retention_begins_anew_after_a_restore) {
       EXPECT_EQ(newest.has_value(), is_kept);
       EXPECT_EQ(store.groups().empty(), !is_kept);
     }
+  }));
+}
+
+TEST(LogStore, a_clock_that_is_wrong_at_the_start_deletes_nothing) {
+  disk::MemoryDisk disk;
+  const Timestamp written = std::chrono::floor<std::chrono::milliseconds>(system_now()) - std::chrono::days(8);
+  ASSERT_TRUE(run_store(disk, {}, [&](LogStore& store) -> Task<> {
+    co_await store.create_topic({"a", 1, {}});
+    Batch batch = make_batch(1);
+    batch.max_timestamp = written;
+    co_await store.append({"a", 0}, std::move(batch));
+  }));
+  disk.restart(1);
+  ASSERT_TRUE(run_store(disk, {}, [](LogStore& store) -> Task<> {
+    co_await store.maintain();
+    EXPECT_EQ(store.state({"a", 0})->log_start_offset, 0);
   }));
 }
 
