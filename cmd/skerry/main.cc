@@ -273,7 +273,7 @@ CLI::App* add_kafka_command(CLI::App& app, platform::KafkaCommand& options) {
   for (const auto& [key, value, upper_bound, description] : platform::kafka::kLimitSettings) {
     const std::string help(description.substr(0, description.rfind('.')));
     command->add_option(platform::kafka::limit_flag(key), options.limits.*value, help)
-        ->check(CLI::Range(1, static_cast<int>(upper_bound)))
+        ->check(CLI::Range(std::size_t{1}, upper_bound))
         ->capture_default_str();
   }
   command->add_flag("--sasl", options.sasl, "Require a login: SCRAM-SHA-256, SCRAM-SHA-512, or PLAIN over TLS");

@@ -21,7 +21,7 @@ skerry_library(platform_kafka
     broker/list_offsets.cc broker/metadata.cc broker/offsets.cc broker/produce.cc broker/topics.cc
     group/group.cc group/group_calls.cc group/group_coordinator.cc group/group_members.cc group/group_table.cc
     protocol/api_key.cc protocol/header.cc
-    broker/security.cc broker/topic_ids.cc broker/users.cc stored_data.cc
+    broker/security.cc broker/topic_ids.cc broker/users.cc stored_data.cc group/subscription.cc
   DEPS skerry::async skerry::base skerry::disk skerry::net skerry::platform_kafka_errors skerry::platform_kafka_log
        skerry::platform_kafka_records skerry::platform_kafka_sasl skerry::telemetry
   TESTS
@@ -33,7 +33,8 @@ skerry_library(platform_kafka
     protocol/compression_test.cc protocol/header_test.cc protocol/messages_test.cc protocol/record_batch_test.cc
     protocol/wire_test.cc
     testing/group_simulation.cc
-    broker/security_test.cc broker/topic_ids_test.cc broker/broker_limits_test.cc broker/refusals_test.cc)
+    broker/security_test.cc broker/topic_ids_test.cc broker/broker_limits_test.cc broker/refusals_test.cc
+    group/subscription_test.cc)
 # Apart from the server, which needs no Kafka client.
 skerry_library(platform_kafka_stored_log
   SRCS stored_log.cc

@@ -24,6 +24,7 @@ struct BrokerLimits {
   std::size_t max_offsets = log::LogLimits().max_offsets;
   std::size_t max_producers = log::LogLimits().max_producers;
   std::size_t max_message_bytes = static_cast<std::size_t>(log::TopicDefaults().max_message_bytes);
+  std::size_t max_unread_bytes = log::LogLimits().max_unread_bytes;
 };
 
 struct LimitSetting {
@@ -44,7 +45,9 @@ inline constexpr LimitSetting kLimitSettings[] = {
     {"max_offsets", &BrokerLimits::max_offsets, 400'000, "The most committed offsets, one per group and partition."},
     {"max_producers", &BrokerLimits::max_producers, 300'000, "The most idempotent producers, counted per partition."},
     {"max_message_bytes", &BrokerLimits::max_message_bytes, log::kMaxBatchBytes,
-     "The largest record batch, unless the topic sets max.message.bytes."}};
+     "The largest record batch, unless the topic sets max.message.bytes."},
+    {"max_unread_bytes", &BrokerLimits::max_unread_bytes, std::size_t{1} << 50,
+     "How much a topic keeps past its retention for groups that have not read it, before it refuses producers."}};
 
 /// "--max-topics" for "max_topics".
 inline std::string limit_flag(std::string_view key) {

@@ -16,10 +16,11 @@ namespace skerry::platform::kafka::log {
 
 /// Defaults for topics without settings of their own. The values match Kafka's.
 struct TopicDefaults {
-  /// retention.ms: older records are deleted. A negative value means no limit.
+  /// retention.ms: older records are deleted once every consumer group of the topic has read them. A negative value
+  /// means no limit.
   std::chrono::milliseconds retention = std::chrono::days(7);
-  /// retention.bytes: a partition's oldest records may be deleted as long as at least this many bytes remain. A
-  /// negative value means no limit.
+  /// retention.bytes: a partition's oldest records may be deleted as long as at least this many bytes remain, read or
+  /// not. A negative value means no limit.
   std::int64_t retention_bytes = -1;
   /// max.message.bytes: the maximum size of a record batch.
   std::int32_t max_message_bytes = 1'048'588;
@@ -43,6 +44,9 @@ struct LogLimits {
   std::size_t max_users = 10'000;
   /// The memory for the keys of one compaction pass. Records beyond it wait for the next pass.
   std::size_t max_compaction_key_bytes = std::size_t{128} << 20;
+  /// The records of one topic that are past its retention, and stay because a group has not read them. At the limit,
+  /// the topic refuses new records.
+  std::size_t max_unread_bytes = std::size_t{1} << 30;
 };
 
 /// The upper bound for a topic's max.message.bytes.
@@ -75,13 +79,14 @@ struct LogOptions {
   std::uint64_t segment_bytes = std::uint64_t{64} << 20;
   /// Disk space reserved so that records can still be deleted when the disk is full.
   std::uint64_t reserve_bytes = std::uint64_t{1} << 20;
-  /// How long the offsets of a group without members are kept (Kafka's offsets.retention.minutes).
-  std::chrono::milliseconds offsets_retention = std::chrono::days(7);
+  /// How long the offsets of a group without members are kept (Kafka's offsets.retention.minutes). A group that has
+  /// unread records stays until it is deleted.
+  std::chrono::milliseconds offsets_retention = std::chrono::days(90);
   /// How long an idle producer's sequence numbers are remembered (Kafka's producer.id.expiration.ms).
   std::chrono::milliseconds producer_retention = std::chrono::days(1);
   /// Time between two rounds of retention, compaction and cleaning.
   std::chrono::milliseconds maintenance_interval = std::chrono::seconds(30);
-  /// The wall clock for retention. If empty, the system clock is used.
+  /// The wall clock for retention. If empty, the system clock is used, and its jumps are distrusted.
   std::function<std::chrono::sys_time<std::chrono::milliseconds>()> clock = nullptr;
   /// When the log was first opened after a restore. No record or offset counts as older than that.
   std::optional<std::chrono::sys_time<std::chrono::milliseconds>> restored_at = {};

@@ -8,6 +8,7 @@
 #include "platform/kafka/broker/broker_metrics.h"
 #include "platform/kafka/broker/connection.h"
 #include "platform/kafka/group/group_coordinator.h"
+#include "platform/kafka/group/subscription.h"
 #include "platform/kafka/log/log_store.h"
 #include "platform/kafka/stored_data.h"
 #include "skerry/async/blocking.h"
@@ -51,6 +52,7 @@ void ServerOptions::set_limits(const BrokerLimits& limits) {
   log.limits.max_offsets = limits.max_offsets;
   log.limits.max_offset_bytes =
       kUsual.max_offset_bytes * std::max(limits.max_offsets, kUsual.max_offsets) / kUsual.max_offsets;
+  log.limits.max_unread_bytes = limits.max_unread_bytes;
   log.limits.max_producers = limits.max_producers;
   log.defaults.max_message_bytes = static_cast<std::int32_t>(limits.max_message_bytes);
 }
@@ -117,16 +119,19 @@ bool Server::has_members(const std::string& group) {
 bool Server::has_topics() const { return store_->counts().topics > 0; }
 
 Task<> Server::run() {
+  const auto is_active = [this](const std::string& group) { return has_members(group); };
+  const auto has_left = [this](const std::string& group, const std::string& topic) {
+    return has_left_topic(groups_->describe(group), topic);
+  };
   bool in_order = false;
-  Result<> ended =
-      co_await with_scope([&](Scope& scope) -> Task<> {
-        scope.go([&] { return store_->run([this](const std::string& group) { return has_members(group); }); });
-        scope.go([&] { return groups_->run(); });
-        if (options_.metrics != nullptr) scope.go([&] { return metrics_->follow_groups(store_.get()); });
-        co_await stopped_.wait();
-        in_order = true;
-        scope.cancel();
-      }).result();
+  Result<> ended = co_await with_scope([&](Scope& scope) -> Task<> {
+                     scope.go([&] { return store_->run(is_active, has_left); });
+                     scope.go([&] { return groups_->run(); });
+                     if (options_.metrics != nullptr) scope.go([&] { return metrics_->follow_groups(store_.get()); });
+                     co_await stopped_.wait();
+                     in_order = true;
+                     scope.cancel();
+                   }).result();
   if (!in_order) co_await std::move(ended);
 }
 

@@ -737,4 +737,20 @@ TEST_F(EventsOnBroker, a_service_orders_moved_keys_if_its_code_says_so_and_its_o
   });
 }
 
+TEST_F(EventsOnBroker, a_retired_group_can_be_deleted) {
+  run([this]() -> Task<> {
+    const std::vector<kafka::PartitionOffset> place{{{"orders", 0}, 0}};
+    co_await admin_->set_committed("order", place);
+    GroupArguments arguments;
+    arguments.kafka = broker_;
+    arguments.group = "order";
+    arguments.remove = true;
+    std::string output;
+    co_await run_group_command(arguments, output);
+    EXPECT_EQ(output, "deleted order\n");
+    const Texts groups = co_await admin_->groups();
+    EXPECT_EQ(groups, Texts{});
+  });
+}
+
 }  // namespace skerry::cmd::events_on_broker_test

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry ctl group`: pauses and resumes a consumer group. Uses only the Kafka protocol.
+// `skerry ctl group`: pauses, resumes and deletes a consumer group. Uses only the Kafka protocol.
 #pragma once
 
 #include <CLI/App.hpp>
@@ -16,6 +16,7 @@ namespace skerry::cmd {
 struct GroupArguments : platform::CtlOptions {
   std::string group;
   bool pause = false;
+  bool remove = false;
   bool no_wait = false;
 };
 

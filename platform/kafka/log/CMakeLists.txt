@@ -8,7 +8,7 @@ skerry_library(platform_kafka_log
   SRCS
     active_segment.cc append_watch.cc batch_reader.cc commit.cc commit_queue.cc durable_log.cc entry.cc log_state.cc
     log_store.cc offset_table.cc partition_log.cc producer_table.cc rewriting.cc segment_file.cc segment_index.cc
-    topic_config.cc write_planner.cc compaction.cc compaction_policy.cc
+    topic_config.cc write_planner.cc compaction.cc compaction_policy.cc retention.cc
   DEPS skerry::async skerry::base skerry::disk skerry::platform_kafka_errors skerry::telemetry
        skerry::platform_kafka_records skerry::platform_kafka_sasl skerry_platform_kafka_log_storage
   TESTS

@@ -196,7 +196,7 @@ Result<> DurableLog::begin_store() {
 
 WritePlan DurableLog::prepare(Commits commits, Timestamp now) const {
   WritePlan plan;
-  WritePlanner planner(state_, options_.limits, now, plan);
+  WritePlanner planner(state_, options_.limits, full_topics_, now, plan);
   for (const auto& commit : commits) planner.add(*commit);
   plan.commits = std::move(commits);
   if (!plan.entries.empty() && (plan.closes_segment || wants_new_segment())) plan.checkpoint = encode_checkpoint();
@@ -300,22 +300,12 @@ std::uint64_t DurableLog::size_bytes() const {
 
 // ---- retention and reclaiming space
 
-std::optional<storage::Entry> DurableLog::retention(Timestamp now) const {
+std::optional<storage::Entry> DurableLog::retention(Timestamp now) {
+  RetentionPlan plan = plan_retention(state_, options_, now);
+  full_topics_ = std::move(plan.full_topics);
+  if (plan.starts.starts_size() == 0) return std::nullopt;
   storage::Entry entry;
-  auto& starts = *entry.mutable_set_log_starts();
-  for (const auto& [name, topic] : state_.topics()) {
-    const bool is_spared = options_.restored_at && now - *options_.restored_at <= topic.config.retention;
-    for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
-      const PartitionLog& partition = topic.partitions[i];
-      const Offset start = partition.retention_start(topic.config, is_spared ? Timestamp() : now);
-      if (start <= partition.log_start()) continue;
-      auto& change = *starts.add_starts();
-      change.set_topic_id(topic.topic.id);
-      change.set_partition(static_cast<std::int32_t>(i));
-      change.set_offset(start);
-    }
-  }
-  if (starts.starts_size() == 0) return std::nullopt;
+  *entry.mutable_set_log_starts() = std::move(plan.starts);
   return entry;
 }
 

@@ -22,6 +22,7 @@
 #include "platform/kafka/log/commit.h"
 #include "platform/kafka/log/compaction.h"
 #include "platform/kafka/log/log_state.h"
+#include "platform/kafka/log/retention.h"
 #include "platform/kafka/log/rewriting.h"
 #include "platform/kafka/log/types.h"
 #include "platform/kafka/log_options.h"
@@ -61,8 +62,9 @@ class DurableLog {
 
   // ---- cleaning, one plan at a time, concurrent with writing
 
-  /// Returns the entry to commit to apply retention at `now`, or nullopt if there is nothing to delete.
-  std::optional<storage::Entry> retention(Timestamp now) const;
+  /// Returns the entry to commit to apply retention at `now`, or nullopt if there is nothing to delete. Also decides
+  /// which topics refuse records until the next call.
+  std::optional<storage::Entry> retention(Timestamp now);
   void forget_idle_producers(Timestamp since) { state_.forget_idle_producers(since); }
   CleaningPlan plan_cleaning();
   /// Does blocking I/O without touching the state. Failures are reported in the result and retried in a later round.
@@ -118,6 +120,7 @@ class DurableLog {
   // Obsolete segments whose files have not been deleted yet.
   std::vector<SegmentPointer> doomed_;
   std::unordered_map<PartitionKey, CompactionProgress, PartitionKeyHash> compacted_;
+  FullTopics full_topics_;
   FilePointer active_file_;
   std::uint64_t active_bytes_ = 0;
   std::uint64_t active_checkpoint_bytes_ = 0;

@@ -6,6 +6,7 @@
 #include "platform/kafka/log/batch_reader.h"
 #include "platform/kafka/log/commit_queue.h"
 #include "platform/kafka/log/durable_log.h"
+#include "platform/kafka/log/retention.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/internal/periodic.h"
 #include "skerry/async/scope.h"
@@ -112,7 +113,8 @@ Result<PartitionKey> LogStore::key_of(const TopicPartition& partition) const {
 
 // ---- committing
 
-Task<> LogStore::run(GroupIsActive group_is_active) {
+Task<> LogStore::run(GroupIsActive group_is_active, GroupHasLeft group_has_left) {
+  group_has_left_ = std::move(group_has_left);
   group_is_active_ = std::move(group_is_active);
   co_await with_scope([this](Scope& scope) -> Task<> {
     scope.go([this] { return run_maintenance(); });
@@ -604,6 +606,7 @@ Task<> LogStore::run_maintenance() {
 
 Task<> LogStore::maintain() {
   auto guard = co_await maintenance_lock_.lock();
+  const auto forgotten = co_await forget_left_topics().result();
   const auto retained = co_await apply_retention().result();
   const auto expired = co_await expire_offsets().result();
   {
@@ -617,6 +620,7 @@ Task<> LogStore::maintain() {
   co_await clean_segments();
   co_await Result<>(retained);
   co_await Result<>(expired);
+  co_await Result<>(forgotten);
 }
 
 Task<> LogStore::apply_retention() {
@@ -626,6 +630,26 @@ Task<> LogStore::apply_retention() {
     entry = log_->retention(expiry_time());
   }
   if (entry) co_await commit(*std::move(entry));
+}
+
+// Otherwise a group that has stopped subscribing to a topic would keep its records for ever.
+Task<> LogStore::forget_left_topics() {
+  if (!group_has_left_) co_return;
+  std::vector<std::pair<std::string, Topic>> neglected;
+  {
+    const Timestamp time = expiry_time();
+    std::lock_guard lock(mutex_);
+    for (const auto& [name, group] : log_->state().offsets().groups()) {
+      for (const TopicState* topic : neglected_topics(log_->state(), group, time))
+        neglected.emplace_back(name, topic->topic);
+    }
+  }
+  for (const auto& [group, topic] : neglected) {
+    if (!group_has_left_(group, topic.name)) continue;
+    std::vector<TopicPartition> partitions;
+    for (std::int32_t i = 0; i < topic.partitions; ++i) partitions.push_back({topic.name, i});
+    co_await delete_offsets(group, std::move(partitions));
+  }
 }
 
 Task<> LogStore::expire_offsets() {
@@ -645,7 +669,8 @@ Task<> LogStore::expire_offsets() {
     if (options_.restored_at && time - *options_.restored_at <= options_.offsets_retention) continue;
     std::lock_guard lock(mutex_);
     const OffsetTable::Group* found = log_->state().offsets().find(group);
-    if (found != nullptr && found->active_at < time - options_.offsets_retention)
+    if (found != nullptr && found->active_at < time - options_.offsets_retention &&
+        !has_unread_records(log_->state(), *found))
       expired.mutable_delete_groups()->add_groups(group);
   }
   if (touched.has_touch_groups()) {

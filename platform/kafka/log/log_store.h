@@ -76,6 +76,8 @@ class LogStore {
  public:
   /// Returns whether a consumer group has members, in which case its offsets are kept. Called on run()'s worker.
   using GroupIsActive = std::function<bool(const std::string& group)>;
+  /// Returns true only if the group has members, and none of them subscribes to the topic. Called on the same worker.
+  using GroupHasLeft = std::function<bool(const std::string& group, const std::string& topic)>;
 
   /// Opens the store in the directory, or creates the directory and an empty store. Discards a torn write; only
   /// the newest segment is scanned. The disk must outlive the store, and only one process may use the directory
@@ -89,7 +91,7 @@ class LogStore {
 
   /// Commits, applies retention, expires offsets, compacts and reclaims disk space until cancelled, then fails queued
   /// changes. Required for any write. Call only once. The store must outlive the task.
-  Task<> run(GroupIsActive group_is_active = nullptr);
+  Task<> run(GroupIsActive group_is_active = nullptr, GroupHasLeft group_has_left = nullptr);
 
   // ---- topics
 
@@ -116,7 +118,8 @@ class LogStore {
   /// Appends the batch and returns when it is durable. Errors: kUnknownTopicOrPartition; kMessageTooLarge (the topic's
   /// max.message.bytes); for a producer with an id: kOutOfOrderSequenceNumber, kInvalidProducerEpoch, and
   /// kDuplicateSequenceNumber for one so old that its offset is forgotten; kRequestTimedOut when too much is queued;
-  /// kKafkaStorageError. A batch among the producer's last five in the partition is a success: Appended::duplicate.
+  /// kPolicyViolation (LogLimits); kKafkaStorageError. A batch among the producer's last five in the partition is a
+  /// success: Appended::duplicate.
   Task<Appended> append(TopicPartition partition, Batch batch);
   /// Two-step, multi-batch append. The requests are enqueued in order before this returns, so a connection can pipeline
   /// without reordering. A failed request does not affect the others.
@@ -212,6 +215,7 @@ class LogStore {
   Task<> run_maintenance();
   Task<> apply_retention();
   Task<> expire_offsets();
+  Task<> forget_left_topics();
   Task<> compact();
   Task<> clean_segments();
   Task<bool> clean(CleaningPlan plan);
@@ -230,6 +234,7 @@ class LogStore {
   const std::unique_ptr<BatchReader> reader_;
   mutable AppendWatches watches_;
   GroupIsActive group_is_active_;
+  GroupHasLeft group_has_left_;
   Mutex producer_ids_lock_;
   ProducerId next_producer_id_ = 0;  // this and the next member are guarded by producer_ids_lock_
   ProducerId producer_ids_end_ = 0;

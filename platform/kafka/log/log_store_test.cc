@@ -326,6 +326,75 @@ TEST(LogStore, a_clock_that_is_wrong_at_the_start_deletes_nothing) {
   }));
 }
 
+class UnreadRecords : public ::testing::Test {
+ protected:
+  UnreadRecords() {
+    options_.clock = [this] { return at(clock_); };
+    options_.defaults.retention = options_.offsets_retention = std::chrono::seconds(8);
+  }
+  /// Writes five records to each of two partitions, of which the group "slow" has read two, and lets them expire.
+  Task<> fall_behind(LogStore& store) {
+    co_await store.create_topic({"a", 2, {}});
+    for (int i = 0; i < 10; ++i) co_await store.append({"a", i % 2}, make_batch(1));
+    co_await commit(store, 0, 2);
+    clock_ += 1'000'000;
+    co_await store.maintain();
+  }
+  static Task<> commit(LogStore& store, std::int32_t partition, Offset offset) {
+    return store.commit_offsets("slow", {{{"a", partition}, offset, -1, ""}});
+  }
+  static std::vector<Offset> starts(const LogStore& store) {
+    return {store.state({"a", 0})->log_start_offset, store.state({"a", 1})->log_start_offset};
+  }
+
+  disk::MemoryDisk disk_;
+  std::atomic<std::int64_t> clock_ = 1000;
+  LogOptions options_;
+};
+
+TEST_F(UnreadRecords, outlast_the_retention_and_keep_their_group) {
+  ASSERT_TRUE(run_store(disk_, options_, [this](LogStore& store) -> Task<> {
+    co_await fall_behind(store);
+    EXPECT_EQ(starts(store), (std::vector<Offset>{2, 0}));
+    EXPECT_EQ(store.groups().size(), 1U);
+    co_await commit(store, 0, 5);
+    co_await store.maintain();
+    EXPECT_EQ(starts(store), (std::vector<Offset>{5, 0}));
+    co_await store.set_configs("a", {{"retention.bytes", "0"}});
+    co_await store.maintain();
+    EXPECT_EQ(starts(store), (std::vector<Offset>{5, 5})) << "the topic has chosen a size";
+  }));
+}
+
+TEST_F(UnreadRecords, make_the_topic_refuse_producers_at_their_limit) {
+  options_.limits.max_unread_bytes = 1;
+  ASSERT_TRUE(run_store(disk_, options_, [this](LogStore& store) -> Task<> {
+    co_await fall_behind(store);
+    const Result<Appended> refused = co_await store.append({"a", 0}, make_batch(1)).result();
+    expect_error(refused, ErrorCode::kPolicyViolation);
+    EXPECT_TRUE(!refused && refused.error().message().contains("consumer group slow"));
+    co_await store.delete_group("slow");
+    co_await store.maintain();
+    EXPECT_EQ(starts(store), (std::vector<Offset>{5, 5}));
+    co_await store.append({"a", 0}, make_batch(1));
+  }));
+}
+
+TEST_F(UnreadRecords, are_not_kept_for_a_group_that_has_left_the_topic) {
+  ASSERT_TRUE(Runtime({.workers = 1}).run([this]() -> Task<> {
+    const auto store = co_await LogStore::open(disk_, "data", options_);
+    const auto has_left = [](const std::string& group, const std::string& topic) {
+      return group == "slow" && topic == "a";
+    };
+    std::ignore = co_await with_scope([&](Scope& scope) -> Task<> {
+                    scope.go([&] { return store->run(nullptr, has_left); });
+                    co_await fall_behind(*store);
+                    scope.cancel();
+                  }).result();
+    EXPECT_EQ(starts(*store), (std::vector<Offset>{5, 5}));
+  }));
+}
+
 TEST(LogStore, expires_offsets_of_empty_groups) {
   disk::MemoryDisk disk;
   std::atomic<std::int64_t> clock = 1'000'000;

@@ -58,6 +58,12 @@ Result<Appended> WritePlanner::plan_append(const Commit& commit, AppendRequest& 
     if (check->kind == SequenceCheck::Kind::kDuplicate)
       return Appended{.base_offset = check->base_offset, .log_start_offset = partition.log_start(), .duplicate = true};
   }
+  if (const auto full = full_topics_.find(key->topic); full != full_topics_.end()) {
+    return fail(kafka_error(ErrorCode::kPolicyViolation,
+                            "topic {} is full of expired records that the consumer group {} has not read; start that "
+                            "group, remove it with `skerry ctl group delete`, or {}",
+                            append.partition.topic, full->second, limit_advice("max_unread_bytes")));
+  }
   Offset& next = next_offsets_.try_emplace(*key, partition.next_offset()).first->second;
   const BatchHead head = head_of(batch, *key, next);
   next = head.last_offset() + 1;

@@ -13,14 +13,16 @@
 #include "platform/kafka/log/commit.h"
 #include "platform/kafka/log/log_state.h"
 #include "platform/kafka/log/producer_table.h"
+#include "platform/kafka/log/retention.h"
 
 namespace skerry::platform::kafka::log {
 
 class WritePlanner {
  public:
   /// All outlive the planner.
-  WritePlanner(const LogState& state, const LogLimits& limits, Timestamp now, WritePlan& plan)
-      : state_(state), limits_(limits), now_(now), plan_(plan) {}
+  WritePlanner(const LogState& state, const LogLimits& limits, const FullTopics& full_topics, Timestamp now,
+               WritePlan& plan)
+      : state_(state), limits_(limits), full_topics_(full_topics), now_(now), plan_(plan) {}
   WritePlanner(const WritePlanner&) = delete;
   WritePlanner& operator=(const WritePlanner&) = delete;
 
@@ -38,6 +40,7 @@ class WritePlanner {
 
   const LogState& state_;
   const LogLimits& limits_;
+  const FullTopics& full_topics_;
   const Timestamp now_;
   WritePlan& plan_;
   // Planned changes, overlaid on the state.
