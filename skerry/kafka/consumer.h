@@ -128,6 +128,8 @@ struct PartitionLag {
   /// If transaction markers or aborted records follow the last record that receive() returned: the offset after them.
   /// Otherwise -1. Commit it once all earlier records are done, or the lag stays above zero.
   std::int64_t skipped_to = -1;
+  /// The first offset that the broker still has, as of the last fetch; -1 if not known yet.
+  std::int64_t first = -1;
 };
 
 /// Counters since the consumer was created.

@@ -25,6 +25,7 @@
 #include "skerry/events/schemas.h"
 #include "skerry/events/service_bus.h"
 #include "skerry/kafka/internal/partitioner.h"
+#include "skerry/kafka/internal/topic_changes.h"
 
 namespace skerry::cmd::events_on_broker_test {
 
@@ -750,6 +751,29 @@ TEST_F(EventsOnBroker, a_retired_group_can_be_deleted) {
     EXPECT_EQ(output, "deleted order\n");
     const Texts groups = co_await admin_->groups();
     EXPECT_EQ(groups, Texts{});
+  });
+}
+
+TEST_F(EventsOnBroker, events_that_were_deleted_unread_are_missing_after_the_group_has_gone_on) {
+  run([this]() -> Task<> {
+    for (int i = 0; i < 5; ++i) co_await write_noted("bank", "{}", 0s);
+    const std::vector<kafka::PartitionOffset> place{{{"orders", 0}, 1}};
+    co_await admin_->set_committed("order", place);
+    co_await kafka::internal::delete_records_before(admin_->options(), place.front().partition, 3);
+    const auto database = co_await databases_.open("order");
+    const auto member = co_await bus("order", database.get());
+    member->subscribe<Noted>("orders", "order", [](Noted) -> Task<> { co_return; });
+    std::vector<events::internal::EventGap> gaps;
+    co_await beside([&] { return member->run(); },
+                    [&]() -> Task<> {
+                      co_await until_committed(5);
+                      co_await until([&]() -> Task<bool> {
+                        gaps = co_await events::internal::list_gaps(*database);
+                        co_return !gaps.empty();
+                      });
+                    });
+    EXPECT_EQ(gaps.at(0).first_offset, 1);
+    EXPECT_EQ(gaps.at(0).end_offset, 3);
   });
 }
 

@@ -10,6 +10,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/disk/temporary_directory.h"
+#include "skerry/kafka/internal/topic_changes.h"
 #include "skerry/kafka/producer.h"
 #include "skerry/queue/internal/layout.h"
 
@@ -73,6 +74,9 @@ class OnTheBroker : public ::testing::Test {
       co_await admin_->set_committed(queue::internal::worker_group(name), start);
     }
   }
+  Task<> delete_before(std::int64_t offset) {
+    return skerry::kafka::internal::delete_records_before(admin_->options(), {"orders", 0}, offset);
+  }
   std::shared_ptr<BrokerAccess> access() {
     return std::make_shared<BrokerAccess>([this] { return BrokerSession::open(connection_, nullptr); });
   }
@@ -126,6 +130,18 @@ TEST_F(OnTheBroker, a_group_without_members_is_a_problem_unless_it_is_scaled_to_
     EXPECT_EQ(text, "");
     co_await fixed.stop();
     co_await scaled.stop();
+  });
+}
+
+TEST_F(OnTheBroker, events_that_were_deleted_unread_are_a_problem) {
+  run([this]() -> Task<> {
+    for (int i = 0; i < 3; ++i) co_await publish(std::chrono::minutes(0));
+    co_await commit(1);
+    co_await delete_before(3);
+    EventRoutes routes(access(), {"risk"});
+    const std::string text = co_await describe(routes);
+    EXPECT_TRUE(text.starts_with("The consumer group risk has lost events: the broker deleted up to 2 events")) << text;
+    co_await routes.stop();
   });
 }
 

@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <set>
+
 #include "platform/operations/events/message_browser.h"
 #include "platform/operations/events/message_publisher.h"
 #include "platform/operations/events/survey_view.h"
@@ -43,6 +45,24 @@ dashboard::Problem group_problem(const SurveyedGroup& group, std::string_view ki
       .link = page_link({"events", "groups", group.name()}),
       .link_text = "Show the group",
       .about = "group/" + group.name()};
+}
+
+// The broker has deleted events between a group's commit and the start of a partition.
+void add_skipped_problems(const BrokerSurvey& survey, Problems& found) {
+  for (const SurveyedGroup& group : survey.groups) {
+    std::int64_t skipped = 0;
+    std::set<std::string> topics;
+    for (const GroupPosition& position : group.positions) {
+      if (position.committed < 0 || position.committed >= position.marks.first) continue;
+      skipped += position.marks.first - position.committed;
+      topics.insert(position.partition.topic);
+    }
+    if (skipped == 0) continue;
+    dashboard::Problem& problem = found.emplace_back(group_problem(group, "skipped", "has lost events"));
+    problem.severity = dashboard::Severity::kError;
+    problem.cause = fmt::format("the broker deleted up to {} of {} before the group had read them",
+                                counted(skipped, "event"), fmt::join(topics, ", "));
+  }
 }
 
 // The workers of a queue, as if they had committed the tasks that they have started, and read only those that are due.
@@ -231,6 +251,7 @@ Task<Problems> EventRoutes::problems() {
   }
   const std::map<std::string, LateGroup> late = co_await session->lag_watch().late_groups(&consumers);
   Problems found;
+  add_skipped_problems(*survey, found);
   BrokerSession::Pauses pauses = co_await session->pauses(survey);
   for (const auto& [name, confirmed] : paused) {
     const SurveyedGroup& group = *survey->group(name);

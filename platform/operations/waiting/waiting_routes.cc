@@ -37,13 +37,15 @@ std::string event_target(events::internal::WaitingPlace place, std::string_view 
 void add_event_problems(const std::string& service, const events::internal::EventGaps& report,
                         std::vector<dashboard::Problem>& found) {
   for (const CatchUp& gap : sum_up_gaps(report)) {
-    found.push_back({.id = fmt::format("events/missing/{}/{}/{}", service, gap.group, gap.topic),
-                     .severity = dashboard::Severity::kError,
-                     .title = fmt::format("The database of {} is older than its place in {}", service, gap.topic),
-                     .cause = fmt::format("it lacks up to {}, as after a restore; run `skerry ctl catch-up {}`",
-                                          counted(gap.missing, "event"), service),
-                     .link = page_link({"events", "groups", gap.group}),
-                     .link_text = "Show the group"});
+    found.push_back(
+        {.id = fmt::format("events/missing/{}/{}/{}", service, gap.group, gap.topic),
+         .severity = dashboard::Severity::kError,
+         .title = fmt::format("The database of {} lacks events of {}", service, gap.topic),
+         .cause = fmt::format(
+             "it lacks up to {}, as after a restore or when events expire unread; run `skerry ctl catch-up {}`",
+             counted(gap.missing, "event"), service),
+         .link = page_link({"events", "groups", gap.group}),
+         .link_text = "Show the group"});
   }
   if (report.outbox_oldest_seconds < kStuckOutboxSeconds) return;
   found.push_back({.id = "events/outbox/" + service,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The events that a group has handled, but whose effects its database lacks because it was restored or replaced.
-// skerry/events/subscriber/checkpoints.h finds them.
+// The events that a group has passed, but whose effects its database lacks: it was restored or replaced, or the broker
+// deleted them unread. skerry/events/subscriber/checkpoints.h finds them.
 #pragma once
 
 #include <boost/describe/class.hpp>

@@ -44,6 +44,14 @@ Checkpoint next_checkpoint(const Checkpoint& stored, std::int64_t serial, const 
   return next;
 }
 
+void add_lost_offsets(Checkpoint& checkpoint, std::int64_t first, std::int64_t end,
+                      const kafka::PartitionOffset& place) {
+  const std::optional<ReplayState> state = state_in(place.metadata);
+  checkpoint.gap_replay = state ? state->replay.id : std::string();
+  checkpoint.gap_first = checkpoint.gap_end > 0 ? std::min(checkpoint.gap_first, first) : first;
+  checkpoint.gap_end = std::max(checkpoint.gap_end, end);
+}
+
 std::string with_serial(std::string_view metadata, std::int64_t serial) {
   std::string text = to_json(CheckpointMetadata{serial});
   if (metadata.empty()) return text;

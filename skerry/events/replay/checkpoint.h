@@ -30,6 +30,10 @@ struct Checkpoint {
 /// database is known to have had.
 Checkpoint next_checkpoint(const Checkpoint& stored, std::int64_t serial, const kafka::PartitionOffset& place);
 
+/// Widens the gap by offsets that the broker deleted before the group, which is at `place`, had read them.
+void add_lost_offsets(Checkpoint& checkpoint, std::int64_t first, std::int64_t end,
+                      const kafka::PartitionOffset& place);
+
 /// `metadata` is empty or a result of metadata_of(), and stays readable by state_in().
 std::string with_serial(std::string_view metadata, std::int64_t serial);
 /// 0 for metadata without a number.

@@ -57,7 +57,8 @@ class Checkpoints::Source final : public RecordSource {
     for (const kafka::PartitionOffset& offset : offsets) {
       if (!checkpoints_.parts_.topics.contains(offset.partition.topic)) continue;
       // After a seek, the member knows better than the broker.
-      checkpoints_.owned_.try_emplace(offset.partition, Owned{.place = offset, .serial = serial_in(offset.metadata)});
+      checkpoints_.owned_.try_emplace(
+          offset.partition, Owned{.place = offset, .serial = serial_in(offset.metadata), .expected = offset.offset});
     }
     co_await checkpoints_.flush();
     co_return offsets;
@@ -65,7 +66,12 @@ class Checkpoints::Source final : public RecordSource {
   Task<> commit(std::vector<kafka::PartitionOffset> offsets) override {
     auto& owned = checkpoints_.owned_;
     for (const kafka::PartitionOffset& offset : offsets) {
-      if (const auto found = owned.find(offset.partition); found != owned.end()) found->second.place = offset;
+      const auto found = owned.find(offset.partition);
+      if (found == owned.end()) continue;
+      Owned& own = found->second;
+      own.place = offset;
+      // A commit also passes transaction markers, which never arrive.
+      if (own.expected >= 0) own.expected = std::max(own.expected, offset.offset);
     }
     co_await checkpoints_.flush();
     for (kafka::PartitionOffset& offset : offsets) {
@@ -82,14 +88,39 @@ class Checkpoints::Source final : public RecordSource {
     inner_->confirm(revoked);
   }
 
-  Task<std::optional<kafka::Incoming>> receive() override { return inner_->receive(); }
+  Task<std::optional<kafka::Incoming>> receive() override {
+    std::optional<kafka::Incoming> next = co_await inner_->receive();
+    if (const auto* record = next ? std::get_if<kafka::Record>(&*next) : nullptr) note_arrival(*record);
+    co_return next;
+  }
   void pause(const std::vector<kafka::TopicPartition>& partitions) override { inner_->pause(partitions); }
   void resume(const std::vector<kafka::TopicPartition>& partitions) override { inner_->resume(partitions); }
-  Result<> seek(const std::vector<kafka::PartitionOffset>& offsets) override { return inner_->seek(offsets); }
+  Result<> seek(const std::vector<kafka::PartitionOffset>& offsets) override {
+    for (const kafka::PartitionOffset& offset : offsets) {
+      const auto found = checkpoints_.owned_.find(offset.partition);
+      if (found != checkpoints_.owned_.end()) found->second.expected = -1;
+    }
+    return inner_->seek(offsets);
+  }
   std::vector<kafka::PartitionLag> lag() const override { return inner_->lag(); }
   Task<> close() override { return inner_->close(); }
 
  private:
+  // Compaction and transactions also leave offsets out, so only those before the start of the partition are lost.
+  void note_arrival(const kafka::Record& record) {
+    const auto found = checkpoints_.owned_.find(record.where());
+    if (found == checkpoints_.owned_.end()) return;
+    Owned& own = found->second;
+    const std::int64_t expected = std::exchange(own.expected, record.offset + 1);
+    if (expected < 0 || record.offset <= expected) return;
+    for (const kafka::PartitionLag& partition : inner_->lag()) {
+      if (partition.partition != found->first || partition.first <= expected) continue;
+      if (own.lost_end == 0) own.lost_first = expected;
+      own.lost_end = std::min(partition.first, record.offset);
+      checkpoints_.wake_.try_send(true);
+    }
+  }
+
   const std::unique_ptr<RecordSource> inner_;
   Checkpoints& checkpoints_;
 };
@@ -143,7 +174,8 @@ Task<> Checkpoints::write() {
   std::map<kafka::TopicPartition, std::size_t> updates;  // indexes of statements
   for (const auto& [partition, own] : owned) {
     const Checkpoint last = stored[partition];
-    const Checkpoint next = next_checkpoint(last, own.serial, own.place);
+    Checkpoint next = next_checkpoint(last, own.serial, own.place);
+    if (own.lost_end > 0) add_lost_offsets(next, own.lost_first, own.lost_end, own.place);
     if (last.serial >= own.serial && last.next_offset == next.next_offset && last.gap_end == next.gap_end) {
       note(partition, last);
       continue;
@@ -177,6 +209,7 @@ void Checkpoints::note(const kafka::TopicPartition& partition, const Checkpoint&
   const auto found = owned_.find(partition);
   if (found == owned_.end()) return;
   found->second.serial = std::max(found->second.serial, written.serial);
+  if (written.gap_end >= found->second.lost_end) found->second.lost_end = 0;
   if (std::exchange(found->second.missing, written.missing()) == written.missing()) return;
   set_gauge(partition, written.missing());
   const std::string name = kafka::to_string(partition);
@@ -186,8 +219,8 @@ void Checkpoints::note(const kafka::TopicPartition& partition, const Checkpoint&
     return;
   }
   log::error(
-      "the database is older than the group's place in the topic, as after a restore; replay what it lacks with "
-      "`skerry ctl catch-up`",
+      "the database lacks events that the group has passed, because it was restored or the broker deleted them "
+      "unread; see `skerry ctl catch-up`",
       {{"partition", name},
        {"group", parts_.group},
        {"first_offset", written.gap_first},

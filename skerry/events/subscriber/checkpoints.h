@@ -38,6 +38,11 @@ class Checkpoints {
     kafka::PartitionOffset place;
     std::int64_t serial = 0;
     std::int64_t missing = 0;
+    /// The offset after the last record that has arrived, or -1 if any offset may come next.
+    std::int64_t expected = -1;
+    /// If lost_end is positive: deleted offsets that the group has skipped, and that are not stored yet.
+    std::int64_t lost_first = 0;
+    std::int64_t lost_end = 0;
   };
 
   Task<> flush();

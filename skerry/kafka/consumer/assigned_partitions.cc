@@ -154,6 +154,7 @@ std::vector<PartitionLag> AssignedPartitions::lag(const Instance& instance) cons
     std::int64_t first = -1;
     std::int64_t end = -1;
     rd_kafka_get_watermark_offsets(instance.get(), name.topic.c_str(), name.partition, &first, &end);
+    lag.first = std::max<std::int64_t>(first, -1);
     lag.end = std::max<std::int64_t>(end, -1);
     const std::int64_t reached = library_position(instance, name);
     const bool current =
