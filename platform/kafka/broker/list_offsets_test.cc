@@ -88,7 +88,8 @@ TEST(KafkaListOffsets, finds_a_record_by_time_inside_a_compressed_batch) {
 TEST(KafkaListOffsets, returns_first_record_of_corrupt_compressed_batch) {
   run_with_client([](TestClient& client) -> Task<> {
     const std::vector<NewRecord> records = {{.value = "a", .timestamp = 1000}, {.value = "b", .timestamp = 1005}};
-    (void)co_await produce(client, "t", batch_around(records, Compression::kZstd, "these are no zstd frames"));
+    const std::string corrupt = compress(Compression::kZstd, "these are no records");
+    (void)co_await produce(client, "t", batch_around(records, Compression::kZstd, corrupt));
     const auto found = co_await offset_at(client, 1005);
     EXPECT_EQ(found.error_code, ErrorCode::kNone);
     EXPECT_EQ(found.offset, 0);

@@ -3,6 +3,7 @@
 
 #include "platform/kafka/broker/handlers.h"
 #include "platform/kafka/log/topic_config.h"
+#include "platform/kafka/protocol/compression.h"
 #include "platform/kafka/protocol/errors.h"
 #include "platform/kafka/protocol/records.h"
 #include "skerry/async/blocking.h"
@@ -50,13 +51,22 @@ Result<log::Batch> check_batch(std::optional<protocol::Bytes>&& records) {
   return out;
 }
 
+// Consumers unpack a whole batch at once, and cannot get past one that they cannot unpack.
+Result<> check_unpacking(const RecordBatch& batch) {
+  Result<std::string> records =
+      protocol::decompress(batch.compression(), batch.records(), protocol::kMaxDecompressedBytes);
+  if (!records) return fail(std::move(records));
+  return {};
+}
+
 // Precondition: check_batch has accepted the bytes.
-Task<> require_keys(std::string_view bytes) {
+Task<> check_contents(std::string_view bytes, bool needs_keys) {
   const RecordBatch batch = *RecordBatch::parse(bytes);
-  if (batch.compression() == protocol::Compression::kNone) {
+  if (batch.compression() != protocol::Compression::kNone) {
+    co_await blocking(
+        [batch, needs_keys] { return needs_keys ? protocol::check_keys(batch) : check_unpacking(batch); });
+  } else if (needs_keys) {
     co_await protocol::check_keys(batch);
-  } else {
-    co_await blocking([batch] { return protocol::check_keys(batch); });
   }
 }
 
@@ -93,9 +103,9 @@ Task<ProduceUnderWay> begin(Broker& broker, Caller caller, ProduceRequest reques
         continue;
       }
       Result<log::Batch> batch = check_batch(std::move(partition.records));
-      if (batch && is_compacted) {
-        Result<> keyed = co_await require_keys(batch->bytes).result();
-        if (!keyed) batch = fail(std::move(keyed));
+      if (batch) {
+        Result<> sound = co_await check_contents(batch->bytes, is_compacted).result();
+        if (!sound) batch = fail(std::move(sound));
       }
       if (!batch) {
         refuse(broker, place, batch.error());

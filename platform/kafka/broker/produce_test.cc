@@ -35,6 +35,17 @@ Task<> expect_outcome(TestClient& client, std::string topic, std::string batch, 
   EXPECT_EQ(partition.error_code, expected) << partition.error_message.value_or("");
 }
 
+TEST(KafkaProduce, refuses_a_batch_that_consumers_could_not_unpack) {
+  run_with_client([](TestClient& client) -> Task<> {
+    const std::vector<NewRecord> huge = {{.value = std::string(kMaxDecompressedBytes, 'x')}};
+    const auto too_large = co_await produce(client, "t", compressed_batch(huge, Compression::kZstd));
+    EXPECT_EQ(too_large.error_code, ErrorCode::kMessageTooLarge);
+    const std::vector<NewRecord> small = {{.value = "x"}};
+    const auto corrupt = co_await produce(client, "t", batch_around(small, Compression::kZstd, "no zstd frames"));
+    EXPECT_EQ(corrupt.error_code, ErrorCode::kCorruptMessage);
+  });
+}
+
 TEST(KafkaProduce, a_compacted_topic_refuses_records_without_a_key) {
   run_with_client([](TestClient& client) -> Task<> {
     const std::vector<std::pair<std::string, std::string>> configs = {{"cleanup.policy", "compact"}};

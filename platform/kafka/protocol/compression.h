@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The codecs of record batches. The broker passes compressed records through unchanged. It looks inside only to find a
-// record by timestamp, and in compacted topics.
+// The codecs of record batches. The broker passes compressed records through unchanged. It unpacks them to check a
+// new batch, to find a record by timestamp, and to compact a topic.
 //
 //   std::string records = co_await decompress(batch.compression(), batch.records(), kMaxDecompressedBytes);
 //   RecordReader reader(batch, records);
