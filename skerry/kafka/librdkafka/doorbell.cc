@@ -3,13 +3,20 @@
 
 #include <sys/eventfd.h>
 
+#include <cerrno>
+#include <system_error>
+
 #include "skerry/async/timeout.h"
-#include "skerry/base/check.h"
 
 namespace skerry::kafka::internal {
 
-Doorbell::Doorbell() : fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  SKERRY_CHECK(fd_, "cannot create an eventfd for a Kafka client; check the open file limit");
+Doorbell::Doorbell() : fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)), errno_(fd_ ? 0 : errno) {}
+
+Result<> Doorbell::status() const {
+  if (fd_) return {};
+  return fail(Error::unavailable("cannot create a Kafka client: {}; check the open file limit",
+                                 std::generic_category().message(errno_))
+                  .as_server_fault());
 }
 
 void Doorbell::ring() { [[maybe_unused]] const auto ignored = ::write(fd_.get(), &kPayload, sizeof kPayload); }

@@ -15,6 +15,8 @@ namespace skerry::kafka::internal {
 class Doorbell {
  public:
   Doorbell();
+  /// UNAVAILABLE if the process had no descriptor left. Nobody may wait for such a doorbell.
+  Result<> status() const;
 
   /// Thread-safe.
   void ring();
@@ -28,6 +30,7 @@ class Doorbell {
  private:
   Task<> rung(skerry::internal::ScopedWatch& watch);
   UniqueFd fd_;
+  const int errno_;
 };
 
 }  // namespace skerry::kafka::internal

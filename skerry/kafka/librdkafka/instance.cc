@@ -171,6 +171,7 @@ Instance::Instance(std::shared_ptr<Doorbell> doorbell, std::shared_ptr<Connectio
 Result<std::shared_ptr<Instance>> Instance::make(Kind kind, const Settings& settings, int events,
                                                  std::shared_ptr<Doorbell> doorbell,
                                                  std::shared_ptr<ConnectionWatch> watch) {
+  if (Result<> usable = doorbell->status(); !usable) return fail(std::move(usable));
   auto merged = settings.merged();
   if (!merged) return fail(std::move(merged));
   (void)update_credentials(*merged);  // the credential watch reports an unusable file
@@ -204,7 +205,10 @@ Result<> Instance::open(Kind kind, const std::map<std::string, std::string>& set
   if (creation.intercepted) {
     [[maybe_unused]] auto* owned_by_client = conf.release();
   }
-  if (client_ == nullptr && rd_kafka_last_error() == RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE) keep_for_ever(watch_);
+  if (client_ == nullptr && rd_kafka_last_error() == RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE) {
+    keep_for_ever(watch_);
+    return fail(Error::unavailable("cannot create a Kafka client: {}", reason.data()).as_server_fault());
+  }
   if (client_ == nullptr) return fail(Error::invalid_argument("Kafka client: {}", reason.data()));
 
   queue_.reset(rd_kafka_queue_new(client_));

@@ -88,6 +88,7 @@ ProducerCore::ProducerCore(ProducerOptions options, bool is_gapless)
 Task<> ProducerCore::start(std::shared_ptr<ProducerCore> self) {
   co_await check_options(self->options_);
   if (Model* model = current_model()) co_return self->use_model(model->producer(self->options_));
+  co_await self->doorbell_->status();
   (void)co_await settings_of(self->options_).merged();
   const auto version = co_await credentials_version(self->options_.connection);
   if (!self->options_.open_on_first_use) self->instance_ = co_await open(self);
