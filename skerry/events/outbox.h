@@ -42,7 +42,7 @@ namespace skerry::events {
 struct OutboxOptions {
   /// The service's name, used as the events' `source`.
   std::string source;
-  /// The maximum number of rows that the relay holds in memory and sends together.
+  /// The maximum number of rows that the relay reads and sends together. It holds about 20 MiB of rows at most.
   std::size_t max_batch = 500;
   /// How often the relay checks for rows that no commit in this process announced.
   std::chrono::milliseconds sweep_interval{2'000};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/internal/waiting_routes.h"
 
+#include <cstdlib>
 #include <map>
 #include <utility>
 
@@ -68,7 +69,8 @@ Task<http::Response> report_gaps(sql::Database& database, std::chrono::hours inb
   const Result<WaitingPage> oldest = co_await outbox.list(first).result();
   if (oldest && !oldest->events.empty()) {
     const std::int64_t now = system_now().time_since_epoch() / std::chrono::milliseconds(1);
-    report.outbox_oldest_seconds = (now - oldest->events.front().time_ms.value_or(now)) / 1000;
+    // The event lies in the future if the clock has gone back.
+    report.outbox_oldest_seconds = std::abs(now - oldest->events.front().time_ms.value_or(now)) / 1000;
   }
   co_return http::json(to_json(report));
 }

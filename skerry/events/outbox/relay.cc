@@ -226,7 +226,7 @@ Task<> OutboxRelay::step_back() {
 }
 
 Task<> OutboxRelay::watch_from_reserve() {
-  const std::vector<OutboxRow> first = co_await store_.rows(unread_, {}, 1, floor_);
+  const std::vector<OutboxRow> first = (co_await store_.read(unread_, {}, 1, floor_)).rows;
   const Moment now = steady_now();
   for (ShardState& shard : shards_) shard.ask_at = shard.ask_after_commit_at = now + kLeaseRequestInterval;
   if (first.empty()) {
@@ -260,12 +260,12 @@ Task<> OutboxRelay::read_on(Scope& scope) {
       cursor.blocked_lanes.push_back(lane.hash);
     }
   }
-  std::vector<OutboxRow> rows = co_await store_.rows(read, std::move(cursor), options_.max_batch, floor_);
-  const bool is_at_end = rows.size() < options_.max_batch;
+  OutboxRead found = co_await store_.read(read, std::move(cursor), options_.max_batch, floor_);
+  const bool is_at_end = found.is_at_end;
   unread_ = is_at_end ? unread_ & ~read : unread_ | read;
   if (is_at_end) may_retry_ = true;
   std::map<std::string, std::deque<OutboxRow>> batch;
-  for (OutboxRow& row : rows) {
+  for (OutboxRow& row : found.rows) {
     cursor_ = row.id.position;
     if (in_flight_.contains(row.id)) continue;
     const auto known = lanes_.find(row.lane);
@@ -289,7 +289,11 @@ void OutboxRelay::start_lane(Scope& scope, std::string lane, std::deque<OutboxRo
   release_at_ = steady_now() + std::max(linger(), kRelayLinger);
   state.busy = true;
   state.passed_over = false;
-  for (const OutboxRow& row : rows) in_flight_.insert(row.id);
+  for (const OutboxRow& row : rows) {
+    in_flight_.insert(row.id);
+    state.bytes += row.bytes;
+  }
+  sending_bytes_ += state.bytes;
   scope.go(
       [this](std::string name, std::deque<OutboxRow> taken) { return send_lane(std::move(name), std::move(taken)); },
       std::move(lane), std::move(rows));
@@ -363,6 +367,7 @@ void OutboxRelay::end_lane(LaneEnd end) {
   const auto lane = lanes_.find(end.lane);
   LaneState& state = lane->second;
   state.busy = false;
+  sending_bytes_ -= std::exchange(state.bytes, 0);
   --shards_[state.shard].busy_lanes;
   if (!is_sending()) release_at_ = steady_now() + linger();
   if (end.acknowledged > 0) may_retry_ = true;

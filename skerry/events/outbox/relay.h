@@ -47,6 +47,8 @@ namespace skerry::events::internal {
 
 /// Maximum number of in-flight batches, of max_batch rows, for each shard that the outbox has.
 inline constexpr std::size_t kMaxRelayBatches = 4;
+/// The relay reads no further rows while it is sending this much.
+inline constexpr std::size_t kMaxRelayBytes = std::size_t{16} << 20;
 /// The pause after a read: kGatherDelayPerLane for each lane beyond kLanesWithoutDelay, up to kMaxGatherDelay.
 inline constexpr std::size_t kLanesWithoutDelay = 2;
 inline constexpr std::chrono::milliseconds kGatherDelayPerLane{1};
@@ -91,6 +93,7 @@ class OutboxRelay {
   struct LaneState {
     std::size_t shard = 0;
     std::int64_t hash = 0;
+    std::size_t bytes = 0;  // of the rows that it is sending
     bool busy = false;
     bool passed_over = false;  // rows of this lane were skipped in the meantime
     std::uint32_t failures = 0;
@@ -142,7 +145,10 @@ class OutboxRelay {
   void delay_next_round(Moment now, std::chrono::milliseconds delay);
   bool can_read() const { return (held_ & unread_).any() && has_room(); }
   std::size_t max_in_flight() const { return options_.max_batch * kMaxRelayBatches * store_.shards().count(); }
-  bool has_room() const { return !is_stepping_back_ && in_flight_.size() + options_.max_batch <= max_in_flight(); }
+  bool has_room() const {
+    return !is_stepping_back_ && sending_bytes_ < kMaxRelayBytes &&
+           in_flight_.size() + options_.max_batch <= max_in_flight();
+  }
   Moment next_wake() const;
 
   OutboxStore& store_;
@@ -168,6 +174,7 @@ class OutboxRelay {
   // The rows from their read to their deletion, or to the failure of their lane. Kafka has those in acknowledged_.
   std::set<OutboxRowId> in_flight_;
   std::vector<OutboxRowId> acknowledged_;
+  std::size_t sending_bytes_ = 0;
   Moment delete_at_ = {};
   Moment release_at_ = {};
   Moment contended_until_ = {};

@@ -445,6 +445,35 @@ TEST_F(OutboxRelayTest, a_lone_relay_holds_all_shards_until_another_wants_them) 
   });
 }
 
+TEST_F(OutboxRelayTest, holds_a_bounded_number_of_bytes) {
+  run([this]() -> Task<> {
+    constexpr int kEvents = 60;
+    constexpr std::size_t kBytes = 500'000;
+    OutboxUser user = co_await join();
+    for (const std::string& key : numbers(kEvents)) co_await user.publish(std::string(kBytes, 'x'), key);
+    RecordingKafka kafka;
+    kafka.silent = true;
+    co_await relaying(user, kafka, [&]() -> Task<> {
+      co_await eventually([&] { return kafka.under_way.size() * kBytes >= internal::kMaxRelayBytes; });
+      kafka.silent = false;
+      co_await until_empty(user);
+    });
+    EXPECT_EQ(kafka.records.size(), kEvents);
+    EXPECT_LE(kafka.most_under_way * kBytes, internal::kMaxRelayBytes + internal::kMaxOutboxReadBytes + kBytes);
+  });
+}
+
+TEST_F(OutboxRelayTest, the_backlog_has_an_age_after_the_clock_has_gone_back) {
+  run([this]() -> Task<> {
+    OutboxUser user = co_await join();
+    co_await user.publish("before", "k");
+    co_await user.database->execute("update skerry_outbox set created_at = created_at + 7200000");
+    co_await user.publish("after", "k");
+    const OutboxBacklog backlog = co_await user.outbox->backlog();
+    EXPECT_GT(backlog.oldest_age.value_or(0ms), 1h);
+  });
+}
+
 TEST_F(OutboxRelayTest, logs_one_line_for_a_topic_and_cause_and_advises_to_discard_only_what_was_refused) {
   sql::CapturedLog logged;
   run([&]() -> Task<> {
@@ -506,8 +535,8 @@ TEST_F(OutboxOnPostgres, the_floor_waits_for_open_writers_and_ends_when_position
     durable::OutboxFloor floor;
     const auto visible_rows = [&]() -> Task<std::size_t> {  // tidy: allow(capture) outlives its tasks
       for (int i = 0; i < 3; ++i) co_await floor.raise(db);
-      const auto rows = co_await store.rows(store.shards(), {}, 10, floor);
-      co_return rows.size();
+      const internal::OutboxRead found = co_await store.read(store.shards(), {}, 10, floor);
+      co_return found.rows.size();
     };
     co_await floor.raise(db);
     co_await publish_slowly(user, [&]() -> Task<> {

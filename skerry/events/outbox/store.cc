@@ -45,15 +45,12 @@ struct StoredRow {
   std::int64_t created_at = 0;
   std::uint32_t shard = 0;
   std::int64_t lane = 0;
-  sql::Blob record;
+  std::optional<sql::Blob> small_record;
 };
-BOOST_DESCRIBE_STRUCT(StoredRow, (), (position, created_at, shard, lane, record))
+BOOST_DESCRIBE_STRUCT(StoredRow, (), (position, created_at, shard, lane, small_record))
 
-struct BacklogRow {
-  std::int64_t events = 0;
-  std::optional<std::int64_t> oldest;
-};
-BOOST_DESCRIBE_STRUCT(BacklogRow, (), (events, oldest))
+// Larger records are read one by one, and only as far as the read has room for them.
+constexpr const char* kSmallRecord = "case when length(record) <= 8192 then record end as small_record";
 
 struct FirstRow {
   std::uint32_t shard = 0;
@@ -132,10 +129,11 @@ Task<> OutboxStore::insert(sql::Transaction& tx, OutgoingEvent event) {
   });
 }
 
-Task<std::vector<OutboxRow>> OutboxStore::rows(Shards shards, OutboxCursor cursor, std::size_t limit,
-                                               durable::OutboxFloor& floor) {
+sql::Statement OutboxStore::next_rows(Shards shards, OutboxCursor cursor, std::size_t limit,
+                                      durable::OutboxFloor& floor) const {
   sql::Statement query{
-      "select position, created_at, 0 as shard, 0 as lane, record from skerry_outbox where position > ?",
+      fmt::format("select position, created_at, 0 as shard, 0 as lane, {} from skerry_outbox where position > ?",
+                  kSmallRecord),
       sql::values(cursor.after)};
   const std::string first = fmt::format(" order by position limit {}", limit);
   if (!on_sqlite()) {
@@ -152,30 +150,47 @@ Task<std::vector<OutboxRow>> OutboxStore::rows(Shards shards, OutboxCursor curso
     query.sql =
         on_mysql()
             ? fmt::format(
-                  "select position, created_at, shard, lane, record from skerry_outbox where shard in (?) and lane not "
+                  "select position, created_at, shard, lane, {} from skerry_outbox where shard in (?) and lane not "
                   "in (?) and {} not in (?)",
-                  kRowTag)
+                  kSmallRecord, kRowTag)
             : fmt::format(
                   "select found.* from unnest(cast(? as bigint[])) as own, lateral (select position, created_at, "
-                  "shard, lane, record from skerry_outbox where shard = own and lane not in (select unnest(cast(? as "
+                  "shard, lane, {} from skerry_outbox where shard = own and lane not in (select unnest(cast(? as "
                   "bigint[]))) and {} not in (select unnest(cast(? as bigint[]))) and {}{}) as found",
-                  kRowTag, floor.condition(query.arguments), first);
+                  kSmallRecord, kRowTag, floor.condition(query.arguments), first);
   }
   query.sql += first;
-  const auto stored = co_await database_.query<StoredRow>(query.sql, std::move(query.arguments));
-  std::vector<OutboxRow> rows;
-  rows.reserve(stored.size());
-  for (const StoredRow& row : stored) {
+  return query;
+}
+
+Task<OutboxRead> OutboxStore::read(Shards shards, OutboxCursor cursor, std::size_t limit, durable::OutboxFloor& floor) {
+  sql::Statement query = next_rows(shards, std::move(cursor), limit, floor);
+  std::vector<StoredRow> stored = co_await database_.query<StoredRow>(query.sql, std::move(query.arguments));
+  OutboxRead found{.rows = {}, .is_at_end = stored.size() < limit};
+  std::size_t bytes = 0;
+  for (StoredRow& row : stored) {
+    if (bytes >= kMaxOutboxReadBytes) {
+      found.is_at_end = false;
+      break;
+    }
     floor.note_seen(row.position);
-    Result<kafka::Record> record = load_record(row.record.bytes);
+    std::optional<sql::Blob> blob = std::move(row.small_record);
+    if (!blob) {
+      blob = co_await database_.one<sql::Blob>("select record from skerry_outbox where position = ? and created_at = ?",
+                                               row.position, row.created_at);
+    }
+    if (!blob) continue;  // discarded meanwhile
+    bytes += blob->bytes.size();
+    Result<kafka::Record> record = load_record(blob->bytes);
     std::string lane = record ? lane_of(row.position, *record) : "@" + std::to_string(row.position);
-    rows.push_back({.id = {row.position, row.created_at},
-                    .shard = row.shard,
-                    .lane = std::move(lane),
-                    .lane_hash = row.lane,
-                    .record = std::move(record)});
+    found.rows.push_back({.id = {row.position, row.created_at},
+                          .shard = row.shard,
+                          .lane = std::move(lane),
+                          .lane_hash = row.lane,
+                          .record = std::move(record),
+                          .bytes = blob->bytes.size()});
   }
-  co_return rows;
+  co_return found;
 }
 
 Task<std::map<std::size_t, std::chrono::milliseconds>> OutboxStore::first_rows(durable::OutboxFloor& floor) {
@@ -198,12 +213,17 @@ Task<std::map<std::size_t, std::chrono::milliseconds>> OutboxStore::first_rows(d
 }
 
 Task<OutboxBacklog> OutboxStore::backlog(durable::OutboxFloor& floor) {
-  sql::Statement query{"select count(*) as events, min(created_at) as oldest from skerry_outbox where "};
+  sql::Statement query{"select count(*) from skerry_outbox where "};
   query.sql += floor.condition(query.arguments);
-  const auto row = co_await database_.exactly_one<BacklogRow>(query.sql, std::move(query.arguments));
-  if (!row.oldest) co_return OutboxBacklog();
-  const std::int64_t now = co_await clock_.synchronize(database_);
-  co_return OutboxBacklog{row.events, std::chrono::milliseconds(now - std::min(now, *row.oldest))};
+  OutboxBacklog unsent;
+  unsent.events = co_await database_.exactly_one<std::int64_t>(query.sql, std::move(query.arguments));
+  if (unsent.events == 0) co_return unsent;
+  // Positions tell which rows are oldest, whatever the clock has done since.
+  const auto ages = co_await first_rows(floor);
+  std::chrono::milliseconds oldest{0};
+  for (const auto& [shard, age] : ages) oldest = std::max(oldest, std::chrono::abs(age));
+  unsent.oldest_age = oldest;
+  co_return unsent;
 }
 
 durable::Statements OutboxStore::removal_of(const std::vector<OutboxRowId>& sent) const {

@@ -38,6 +38,17 @@ struct OutboxRow {
   std::int64_t lane_hash = 0;
   /// An error if the row is corrupt.
   Result<kafka::Record> record;
+  /// The stored size.
+  std::size_t bytes = 0;
+};
+
+/// A read ends with the row that reaches this size.
+inline constexpr std::size_t kMaxOutboxReadBytes = std::size_t{4} << 20;
+
+struct OutboxRead {
+  std::vector<OutboxRow> rows;
+  /// No limit has cut the read short.
+  bool is_at_end = false;
 };
 
 /// The rows that a relay does not need to read again.
@@ -73,15 +84,16 @@ class OutboxStore {
   Task<> create_tables();
   Task<> insert(sql::Transaction& tx, OutgoingEvent event);
 
-  /// Returns up to `limit` rows in order.
-  Task<std::vector<OutboxRow>> rows(Shards shards, OutboxCursor cursor, std::size_t limit, durable::OutboxFloor& floor);
-  /// The age of the first row of each shard that has one.
+  /// Returns up to `limit` rows and about kMaxOutboxReadBytes, in order.
+  Task<OutboxRead> read(Shards shards, OutboxCursor cursor, std::size_t limit, durable::OutboxFloor& floor);
+  /// The age of the first row of each shard that has one. It is negative if the clock has gone back since.
   Task<std::map<std::size_t, std::chrono::milliseconds>> first_rows(durable::OutboxFloor& floor);
   /// Reads all rows.
   Task<OutboxBacklog> backlog(durable::OutboxFloor& floor);
   durable::Statements removal_of(const std::vector<OutboxRowId>& sent) const;
 
  private:
+  sql::Statement next_rows(Shards shards, OutboxCursor cursor, std::size_t limit, durable::OutboxFloor& floor) const;
   bool on_sqlite() const { return database_.engine() == sql::Engine::kSqlite; }
   bool on_mysql() const { return database_.engine() == sql::Engine::kMysql; }
 

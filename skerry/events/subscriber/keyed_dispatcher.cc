@@ -120,6 +120,8 @@ bool KeyedDispatcher::push(kafka::Record record, std::optional<RecordPosition> v
                     .lane = id,
                     .epoch = partition.epoch,
                     .via = std::move(via)};
+  delivery.bytes = delivery.record.size_bytes();
+  partition.queued_bytes += delivery.bytes;
   auto place = lane.deliveries.end();
   while (place != lane.deliveries.begin() && overtakes(delivery, *std::prev(place))) --place;
   lane.deliveries.insert(place, std::move(delivery));
@@ -195,7 +197,10 @@ void KeyedDispatcher::finish(const Delivery& delivery) {
   const std::int64_t offset = delivery.via ? delivery.via->offset : delivery.record.offset;
   Partition& partition = partitions_.at(where);
   const bool tracked = !delivery.parked && !delivery.queued;
-  if (tracked) --partition.queued;
+  if (tracked) {
+    --partition.queued;
+    partition.queued_bytes -= delivery.bytes;
+  }
   if (tracked && delivery.epoch == partition.epoch) {
     partition.offsets.finish(offset);
     partition.unfinished.erase(offset);
@@ -317,8 +322,10 @@ void KeyedDispatcher::update_pause(const kafka::TopicPartition& name, Partition&
   if (partition.revoked) return;
   const std::size_t queued = partition.queued;
   const std::size_t uncommitted = partition.offsets.span();
-  const bool full = queued >= limits_.max_queued || uncommitted >= limits_.max_uncommitted;
-  const bool roomy = queued <= limits_.max_queued / 2 && uncommitted <= limits_.max_uncommitted / 2;
+  const bool full = queued >= limits_.max_queued || uncommitted >= limits_.max_uncommitted ||
+                    partition.queued_bytes >= limits_.max_queued_bytes;
+  const bool roomy = queued <= limits_.max_queued / 2 && uncommitted <= limits_.max_uncommitted / 2 &&
+                     partition.queued_bytes <= limits_.max_queued_bytes / 2;
   if (!partition.paused && (full || partition.blocked)) {
     partition.paused = true;
     pauses_.push_back(name);

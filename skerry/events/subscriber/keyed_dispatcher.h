@@ -81,6 +81,8 @@ struct Delivery {
   const Tenure* tenure = nullptr;
   /// Of the last attempt; see ConflictLimit.
   bool was_slowed_by_conflicts = false;
+  /// The size of the record on its arrival; set by the dispatcher.
+  std::size_t bytes = 0;
 
   /// The partition that the delivery was read from.
   kafka::TopicPartition origin() const {
@@ -94,6 +96,8 @@ struct DispatcherLimits {
   std::size_t max_queued = 1'000;
   /// Maximum records per partition from the oldest unfinished to the newest; a crash redelivers these.
   std::size_t max_uncommitted = 50'000;
+  /// Maximum size of a partition's unfinished records.
+  std::size_t max_queued_bytes = std::size_t{16} << 20;
 };
 
 class KeyedDispatcher {
@@ -172,6 +176,7 @@ class KeyedDispatcher {
     std::map<std::int64_t, kafka::Timestamp> unfinished;
     std::uint64_t epoch = 0;
     std::size_t queued = 0;  // unfinished records of all epochs
+    std::size_t queued_bytes = 0;
     std::size_t running = 0;
     bool paused = false;
     bool revoked = false;

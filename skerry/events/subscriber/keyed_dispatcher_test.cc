@@ -345,5 +345,16 @@ TEST(KeyedDispatcher, reports_timestamp_of_oldest_record) {
   EXPECT_EQ(dispatcher.oldest(), kafka::Timestamp(milliseconds(9)));
 }
 
+TEST(KeyedDispatcher, pauses_a_partition_whose_few_records_are_large) {
+  KeyedDispatcher dispatcher({.max_queued_bytes = 100});
+  dispatcher.assign(kFirst);
+  dispatcher.push(record(0, std::string(60, 'a')));
+  EXPECT_TRUE(dispatcher.take_pauses().empty());
+  dispatcher.push(record(1, std::string(40, 'b')));
+  EXPECT_EQ(dispatcher.take_pauses(), std::vector{kFirst});
+  dispatcher.finish(dispatcher.take(kNow).value());
+  EXPECT_EQ(dispatcher.take_resumes(), std::vector{kFirst});
+}
+
 }  // namespace
 }  // namespace skerry::events::internal
