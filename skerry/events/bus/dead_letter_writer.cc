@@ -37,19 +37,21 @@ bool is_outage(const Error& error) {
          error.code() == Code::kAborted || error.detail("retry") == "yes";
 }
 
+// A lease that ends far beyond its duration was taken before the clock went back.
 Task<std::optional<UnsentRow>> lease_oldest_letter(sql::Transaction& tx, std::string queue, std::int64_t now) {
+  const std::int64_t latest = now + 2 * kUnsentLease.count();
   if (tx.engine() != sql::Engine::kMysql) {
     co_return co_await tx.one<UnsentRow>(
-        "update skerry_unsent_dead_letters set leased_until = ? where leased_until <= ? and "
+        "update skerry_unsent_dead_letters set leased_until = ? where (leased_until <= ? or leased_until > ?) and "
         "id = (select min(id) from skerry_unsent_dead_letters where topic = ?) returning id, record",
-        now + kUnsentLease.count(), now, queue);
+        now + kUnsentLease.count(), now, latest, queue);
   }
   auto row = co_await tx.one<UnsentRow>(
       "select id, record from skerry_unsent_dead_letters where topic = ? order by id limit 1 for update", queue);
   if (!row) co_return row;
-  const std::int64_t leased =
-      co_await tx.execute("update skerry_unsent_dead_letters set leased_until = ? where leased_until <= ? and id = ?",
-                          now + kUnsentLease.count(), now, row->id);
+  const std::int64_t leased = co_await tx.execute(
+      "update skerry_unsent_dead_letters set leased_until = ? where (leased_until <= ? or leased_until > ?) and id = ?",
+      now + kUnsentLease.count(), now, latest, row->id);
   if (leased == 0) row.reset();
   co_return row;
 }

@@ -65,15 +65,17 @@ Task<> OrderingGuard::create_tables(sql::Database& database) {
       "primary key (consumer, topic, lane)) {strict};");
 }
 
+// A lease that ends far beyond its duration was taken before the clock went back.
 Task<bool> OrderingGuard::lease_key(sql::Database& database, kafka::TopicPartition holder, std::string key,
                                     std::chrono::milliseconds duration) const {
   const std::int64_t now = co_await sql::internal::DatabaseClock::read(database);
-  durable::RowClaim lease{.table = "skerry_key_leases",
-                          .key = {"consumer", "topic", "lane"},
-                          .columns = {"\"partition\"", "leased_until"},
-                          .values = sql::values(group_, holder.topic, key_hash(key), holder.partition,
-                                                now + duration.count(), holder.partition, now),
-                          .condition = "known.partition = ? or known.leased_until <= ?"};
+  durable::RowClaim lease{
+      .table = "skerry_key_leases",
+      .key = {"consumer", "topic", "lane"},
+      .columns = {"\"partition\"", "leased_until"},
+      .values = sql::values(group_, holder.topic, key_hash(key), holder.partition, now + duration.count(),
+                            holder.partition, now, now + 2 * duration.count()),
+      .condition = "known.partition = ? or known.leased_until <= ? or known.leased_until > ?"};
   co_return co_await durable::claim_row(database, std::move(lease));
 }
 
