@@ -47,9 +47,9 @@ struct RetryPolicy {
   std::chrono::milliseconds max{30'000};
   /// Non-retryable errors: the event becomes a dead letter immediately.
   std::vector<Code> permanent = {Code::kInvalidArgument, Code::kUnimplemented};
-  /// For this long after an event first fails with UNAVAILABLE, such failures are retried without using up
-  /// max_attempts, so that the outage of a dependency makes no dead letters. Zero counts them like other errors. The
-  /// time starts again after a restart or a rebalance.
+  /// For this long after an event first fails with UNAVAILABLE, an overload or a full disk, such failures are retried
+  /// without using up max_attempts, so that the outage of a dependency makes no dead letters. Zero counts them like
+  /// other errors. The time starts again after a restart or a rebalance.
   std::chrono::milliseconds unavailable_timeout = std::chrono::hours(1);
   /// The growth and the random share of the delay; see BackoffPolicy.
   double factor = 2;

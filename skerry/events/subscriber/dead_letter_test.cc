@@ -3,6 +3,8 @@
 // Tests for records that cannot be handled.
 #include <gtest/gtest.h>
 
+#include <cerrno>
+
 #include "skerry/events/subscriber/retry.h"
 #include "skerry/events/testing/bench.h"
 #include "skerry/testing/eventually.h"
@@ -378,6 +380,21 @@ TEST_F(SubscriberDeadLetterTest, an_overloaded_dependency_uses_no_attempts) {
     bench.publish("x", "a");
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     EXPECT_EQ(calls, 10);
+  });
+}
+
+TEST_F(SubscriberDeadLetterTest, a_full_disk_uses_no_attempts) {
+  run([](Bench& bench) -> Task<> {
+    const Error full = Error::resource_exhausted("the disk is full");
+    const std::vector<Error> errors{Error(full).with_detail("sqlite", "database or disk is full"),
+                                    Error(full).with_detail("sqlstate", "53100"), system_error(ENOSPC, "write")};
+    std::size_t calls = 0;
+    bench.on<StringValue>([&](StringValue, EventContext) -> Task<> {
+      if (const std::size_t kind = calls++ / 4; kind < errors.size()) co_await Error(errors[kind]);
+    });
+    bench.publish("x", "a");
+    co_await bench.with_member([&] { return bench.until_all_committed(); });
+    EXPECT_EQ(bench.count("handled"), 1);
   });
 }
 

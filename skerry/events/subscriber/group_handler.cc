@@ -62,6 +62,15 @@ bool is_unsettled_transaction(const Error& error) {
   return !error.detail("sqlstate").empty() && (error.code() == Code::kAborted || error.code() == Code::kUnknown);
 }
 
+// A dependency is away, overloaded, or short of disk space or the like. An event that is too large is not among these.
+bool is_outage_or_shortage(const Error& error) {
+  if (error.code() == Code::kUnavailable || error.detail("reason") == "OVERLOADED") return true;
+  if (error.code() != Code::kResourceExhausted) return false;
+  if (const auto sqlite = error.detail("sqlite"); !sqlite.empty()) return !sqlite.contains("too big");
+  if (const auto sqlstate = error.detail("sqlstate"); !sqlstate.empty()) return !sqlstate.starts_with("54");
+  return error.is_server_fault();
+}
+
 bool may_be_of_extended_type(const Delivery& delivery, const ErasedHandler& handler, const CloudEvent& event) {
   return !delivery.condemned && handler.schema != nullptr && event.format == handler.format &&
          !is_plain(delivery.record) && has_only_new_fields(*handler.schema, event);
@@ -284,8 +293,7 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
     co_return done(delivery, fate, co_await handling.take_released());
   }
   span.fail(failure->error);
-  const bool is_overload = failure->error.detail("reason") == "OVERLOADED";
-  if (!failure->at_once && (failure->error.code() == Code::kUnavailable || is_overload)) {
+  if (!failure->at_once && is_outage_or_shortage(failure->error)) {
     const Moment now = steady_now();
     if (!delivery.unavailable_since) delivery.unavailable_since = now;
     const auto waited = std::chrono::floor<std::chrono::milliseconds>(now - *delivery.unavailable_since);
