@@ -38,7 +38,7 @@ Result<T> parse(const CloudEvent& event) {
     T message;
     if (message.ParseFromString(event.data)) return message;
   } else {
-    Result<T> message = parse_json<T>(event.data, {.require_members = false});
+    Result<T> message = parse_json<T>(event.data);
     if (message) return message;
     problem = fmt::format(": {}", message.error().message());
   }

@@ -93,7 +93,8 @@ std::vector<std::string> schema_mismatches(const std::vector<SchemaEntry>& entri
              has_field(entry.schema, field.id);
     };
     if (field.optional && std::ranges::none_of(entries, has_sent)) continue;
-    problems.push_back(fmt::format("{}.{} is not sent, so it is read as its default", reader.schema.type, field.name));
+    problems.push_back(
+        fmt::format("{}.{} is not sent, so it is read as its default, if it has one", reader.schema.type, field.name));
   }
   return problems;
 }

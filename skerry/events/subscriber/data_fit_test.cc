@@ -100,7 +100,7 @@ TEST_F(SubscriberDataFitTest, a_plain_record_in_an_envelope_becomes_a_dead_lette
       co_return;
     });
     for (const char* json : {R"({"schema":{},"payload":{"cents":1}})", R"({"before":null,"after":{"cents":2}})",
-                             R"({"id":"e1","specversion":"1.0","data":{"cents":3}})", R"({"cents":4})"}) {
+                             R"({"id":"e1","specversion":"1.0","data":{"cents":3}})", R"({"id":"o","cents":4})"}) {
       bench.kafka.append({.topic = "orders", .key = "a", .value = json});
     }
     co_await bench.with_member([&] { return bench.until_all_committed(); });
@@ -109,6 +109,30 @@ TEST_F(SubscriberDataFitTest, a_plain_record_in_an_envelope_becomes_a_dead_lette
     const DeathCertificate death = exhume(bench.buried.at(1))->death;
     EXPECT_EQ(death.reason, DeadReason::kNotAnEvent);
     EXPECT_TRUE(death.error.contains("Debezium")) << death.error;
+  });
+}
+
+struct Booked {
+  std::string id;
+  int cents;
+  int tip = 0;
+};
+BOOST_DESCRIBE_STRUCT(Booked, (), (id, cents, tip))
+
+TEST_F(SubscriberDataFitTest, an_event_that_lacks_a_member_without_a_default_becomes_a_dead_letter) {
+  run([](testing::Bench& bench) -> Task<> {
+    bench.options.accept_plain_records = true;
+    std::vector<int> handled;
+    bench.on<Booked>([&handled](Booked booked) -> Task<> {
+      handled.push_back(booked.cents);
+      co_return;
+    });
+    for (const char* json : {R"({"id":"o","amount_cents":990})", R"({"id":"o","cents":4})"}) {
+      bench.kafka.append({.topic = "orders", .key = "a", .value = json});
+    }
+    co_await bench.with_member([&] { return bench.until_all_committed(); });
+    EXPECT_EQ(handled, std::vector<int>{4});
+    EXPECT_TRUE(exhume(bench.buried.at(0))->death.error.contains("cents"));
   });
 }
 
