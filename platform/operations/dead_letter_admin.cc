@@ -110,7 +110,7 @@ boost::json::value letters_json(boost::json::array letters, std::optional<bool> 
 }
 
 std::string_view settlement_verb(Settlement settlement) {
-  return settlement == Settlement::kRedrive ? "redriven" : "discarded";
+  return settlement == Settlement::kDiscard ? "discarded" : "redriven";
 }
 
 boost::json::value settlement_json(Settlement settlement, std::size_t count) {
@@ -180,9 +180,10 @@ Task<> DeadLetterAdmin::settle(Settlement settlement, std::string topic, std::st
   std::vector<events::DeadLetterSelection> selections;
   if (ids.empty()) selections.push_back({.filter = matches});
   for (const LetterPosition& one : positions) selections.push_back({.one = one});
-  for (const events::DeadLetterSelection& selection : selections) {
-    auto settling = settlement == Settlement::kRedrive ? letters_.redrive(topic, group, selection)
-                                                       : letters_.discard(topic, group, selection);
+  for (events::DeadLetterSelection& selection : selections) {
+    selection.out_of_order = settlement == Settlement::kRedriveOutOfOrder;
+    auto settling = settlement == Settlement::kDiscard ? letters_.discard(topic, group, selection)
+                                                       : letters_.redrive(topic, group, selection);
     Result<std::size_t> count = co_await std::move(settling).result();
     if (std::size_t some = 0; !count && read_id_number(count.error().detail("redriven"), some)) settled += some;
     settled += co_await std::move(count);

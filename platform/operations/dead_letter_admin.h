@@ -42,7 +42,8 @@ boost::json::value letter_json(const events::DeadLetter& letter, const grpc::Rem
 /// {"letters":[...],"more":false}, from results of letter_json().
 boost::json::value letters_json(boost::json::array letters, std::optional<bool> more);
 
-enum class Settlement : std::uint8_t { kRedrive, kDiscard };
+/// For the last, see events::DeadLetterSelection::out_of_order.
+enum class Settlement : std::uint8_t { kRedrive, kDiscard, kRedriveOutOfOrder };
 /// "redriven" or "discarded".
 std::string_view settlement_verb(Settlement settlement);
 /// {"redriven":3}

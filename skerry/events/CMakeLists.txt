@@ -25,6 +25,7 @@ skerry_library(events
        internal/key_placement.cc internal/group_pause.cc subscriber/pause_watch.cc outbox/retry_requests.cc
        storage/tables.cc internal/event_gaps.cc replay/checkpoint.cc subscriber/checkpoints.cc
        internal/event_tables.cc internal/moved_events.cc outbox/failure_log.cc subscriber/batcher.cc
+       dead_letters/overtaking.cc
   DEPS skerry::async skerry::durable skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
   TESTS bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc outbox_test.cc publish_test.cc

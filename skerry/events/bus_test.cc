@@ -242,7 +242,10 @@ TEST_F(BusTest, writes_lists_and_redrives_a_dead_letter) {
       EXPECT_EQ(shown.record, letters.front().record);
 
       healed = true;
-      const auto count = co_await bus->dead_letters().redrive(topic, group, {});
+      const auto overtaken = co_await bus->dead_letters().redrive(topic, group, {}).result();
+      EXPECT_TRUE(!overtaken && overtaken.error().message().contains("--out-of-order"));
+      const DeadLetterSelection anyway{.out_of_order = true};
+      const auto count = co_await bus->dead_letters().redrive(topic, group, anyway);
       EXPECT_EQ(count, 1u);
       co_await eventually([&] { return handled == 2; });
       const auto left = co_await bus->dead_letters().list(topic, group);

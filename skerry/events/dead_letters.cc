@@ -8,6 +8,7 @@
 
 #include "skerry/async/scope.h"
 #include "skerry/events/dead_letters/letter_format.h"
+#include "skerry/events/dead_letters/overtaking.h"
 #include "skerry/events/dead_letters/redrive_router.h"
 #include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/internal/resolutions.h"
@@ -87,7 +88,7 @@ Task<kafka::Record> read_original(kafka::Admin& admin, DeathCertificate death) {
       at.to_string());
 }
 
-// The original is gone or too large for the retry topic, or the key has unfinished events elsewhere.
+// The original is gone or too large for the retry topic, or the key has gone on or has unfinished events.
 bool concerns_one_letter(const Error& error) {
   return error.code() == Code::kFailedPrecondition || kafka::internal::is_too_large(error);
 }
@@ -112,12 +113,14 @@ class LetterSender {
  public:
   /// `left_of_key` counts the letters of each key, after whose last the rest of a held key is asked for.
   LetterSender(kafka::Admin& admin, internal::RetryTopic& retries, internal::RedriveRouter& router,
-               internal::Resolutions& resolutions, std::map<std::string, std::size_t> left_of_key)
+               internal::Resolutions& resolutions, std::map<std::string, std::size_t> left_of_key,
+               internal::OvertakenLetters overtaken)
       : admin_(admin),
         retries_(retries),
         router_(router),
         resolutions_(resolutions),
-        left_of_key_(std::move(left_of_key)) {}
+        left_of_key_(std::move(left_of_key)),
+        overtaken_(std::move(overtaken)) {}
 
   /// Fails if no other letter could be sent either.
   Task<> send(std::vector<DeadLetter> letters) {
@@ -155,6 +158,12 @@ class LetterSender {
   };
 
   Task<kafka::Record> prepare(DeadLetter letter) {
+    if (const auto found = overtaken_.find(letter.death.position); found != overtaken_.end()) {
+      co_return Error::failed_precondition(
+          "{}; discard the letter, or use `skerry ctl dlq redrive --out-of-order` if the handler may get an old event "
+          "after a newer one",
+          found->second);
+    }
     const auto left = letter.record.key ? left_of_key_.find(*letter.record.key) : left_of_key_.end();
     const bool with_rest = left != left_of_key_.end() && --left->second == 0 && letter.death.key_held;
     if (letter.truncated) letter.record = co_await read_original(admin_, letter.death);
@@ -193,6 +202,7 @@ class LetterSender {
   internal::RedriveRouter& router_;
   internal::Resolutions& resolutions_;
   std::map<std::string, std::size_t> left_of_key_;
+  const internal::OvertakenLetters overtaken_;
   std::vector<Parcel> parcels_;  // at most one per key
   std::vector<kafka::Record> resolved_;
   std::set<std::string> stopped_keys_;
@@ -235,8 +245,7 @@ Task<DeadLetter> DeadLetters::show(std::string topic, std::string group, std::in
 }
 
 Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::string group,
-                                                    DeadLetterSelection selection) {
-  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group));
+                                                    std::vector<DeadLetter> letters, DeadLetterSelection selection) {
   if (!selection.one) co_return letters;
   const auto wanted = std::ranges::find_if(letters, [&](const DeadLetter& letter) {
     return letter.partition == selection.one->partition && letter.offset == selection.one->offset;
@@ -252,16 +261,21 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
 Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, DeadLetterSelection selection) {
   internal::Resolutions resolutions(producer_, admin_, dead_letter_topic(topic, group), true);
   co_await resolutions.start();
-  auto letters = co_await selected(topic, group, selection);
+  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group));
+  std::set<RecordPosition> unresolved;
+  for (const DeadLetter& letter : letters) unresolved.insert(letter.death.position);
+  letters = co_await selected(topic, group, std::move(letters), selection);
   // Counted before the filter, so that no letter that it leaves out is taken along as the rest of its key.
   std::map<std::string, std::size_t> left_of_key;
   for (const DeadLetter& letter : letters) {
     if (letter.record.key && !selection.one) ++left_of_key[*letter.record.key];
   }
   if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
+  internal::OvertakenLetters overtaken;
+  if (!selection.out_of_order) overtaken = co_await internal::find_overtaken(admin_, topic, &letters, &unresolved);
   internal::RedriveRouter router(admin_, topic, group, letters);
   internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
-  LetterSender sender(admin_, retries, router, resolutions, std::move(left_of_key));
+  LetterSender sender(admin_, retries, router, resolutions, std::move(left_of_key), std::move(overtaken));
   const auto send = [&sender](std::vector<DeadLetter> batch) { return sender.send(std::move(batch)); };
   Result<> ended = co_await in_batches(std::move(letters), resolutions, send).result();
   if (ended) ended = sender.outcome();
@@ -272,7 +286,8 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
 Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, DeadLetterSelection selection) {
   internal::Resolutions resolutions(producer_, admin_, dead_letter_topic(topic, group), false);
   co_await resolutions.start();
-  auto letters = co_await selected(topic, group, selection);
+  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group));
+  letters = co_await selected(topic, group, std::move(letters), selection);
   if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
   internal::RedriveRouter router(admin_, topic, group, letters);
   internal::RetryTopic retries(producer_, admin_, std::move(topic), group);

@@ -8,8 +8,8 @@
 //   co_await dead.redrive("shop.orders", "payment", {});            // all letters, in order
 //
 // A redriven record goes to the group's retry topic, which is created on first use, so other readers of the original
-// topic see nothing. Its attempt count starts over, and it is handled even if later versions of its aggregate already
-// were.
+// topic see nothing. Its attempt count starts over. A letter is refused if a later event of its key has overtaken it,
+// unless the selection allows that.
 //
 // Kafka cannot delete individual records, so each decision is appended to the dead letter topic as a record with the
 // header `dlq_resolved`. This works on any broker and with concurrent operators. The topic's retention applies.
@@ -52,6 +52,8 @@ struct DeadLetterSelection {
   std::optional<One> one = {};
   /// If set, only the letters for which it returns true.
   std::function<bool(const DeadLetter&)> filter = nullptr;
+  /// Also redrives letters whose key has gone on. The handler then gets an old event after a newer one.
+  bool out_of_order = false;
 };
 
 /// The default limit of list().
@@ -75,7 +77,8 @@ class DeadLetters {
   /// Sends the selected letters back, in order within each partition, and returns their number. If the call is
   /// interrupted, the next call may resend some; they keep their ids, so inboxes drop the duplicates. A truncated
   /// letter is reread from its original topic. Errors: NOT_FOUND; FAILED_PRECONDITION if the letter is already
-  /// resolved, or is truncated and the original is gone; ABORTED if another call is sending the same letters.
+  /// resolved, was overtaken, or is truncated and the original is gone, in which case the letters of other keys are
+  /// sent all the same; ABORTED if another call is sending the same letters.
   Task<std::size_t> redrive(std::string topic, std::string group, DeadLetterSelection selection);
   /// Marks the selected letters as resolved and returns their number. Subscribers that hold the key are notified
   /// through the retry topic. Errors: see redrive().
@@ -85,7 +88,8 @@ class DeadLetters {
   Task<> release_key(std::string topic, std::string group, std::string key);
 
  private:
-  Task<std::vector<DeadLetter>> selected(std::string topic, std::string group, DeadLetterSelection selection);
+  Task<std::vector<DeadLetter>> selected(std::string topic, std::string group, std::vector<DeadLetter> letters,
+                                         DeadLetterSelection selection);
 
   kafka::Producer& producer_;
   kafka::Admin& admin_;

@@ -180,6 +180,8 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
     command->get_option("ID")->check(check_letter_id, "", "");
     add_letter_filter(*command, options.filter);
   }
+  dead_letter_command_->get_subcommand("redrive")->add_flag(
+      "--out-of-order", options.out_of_order, "Also send letters that later events of their key have overtaken");
   CLI::App* release =
       add("release", "Stop holding a key, so that its later events are handled", DeadLetterAction::kRelease);
   release->add_option("KEY", options.key, "The record key")->required();

@@ -62,6 +62,7 @@ struct DeadLetterArguments : platform::CtlOptions {
   std::string group;
   /// "PARTITION:OFFSET", as parse_letter_id reads them.
   std::vector<std::string> ids;
+  bool out_of_order = false;
   bool all = false;
   std::size_t limit = platform::kDefaultListed;
   /// The key that `release` frees.

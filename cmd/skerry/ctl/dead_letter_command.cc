@@ -70,8 +70,9 @@ class DeadLetterCommand {
   }
 
   Task<> settle() {
-    const platform::Settlement how = arguments_.action == DeadLetterAction::kRedrive ? platform::Settlement::kRedrive
-                                                                                     : platform::Settlement::kDiscard;
+    using enum platform::Settlement;
+    const platform::Settlement redrive = arguments_.out_of_order ? kRedriveOutOfOrder : kRedrive;
+    const platform::Settlement how = arguments_.action == DeadLetterAction::kRedrive ? redrive : kDiscard;
     std::size_t settled = 0;
     Result<> ended;
     if (arguments_.all || !arguments_.ids.empty()) {

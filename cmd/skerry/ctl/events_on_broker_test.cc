@@ -29,6 +29,8 @@
 
 namespace skerry::cmd::events_on_broker_test {
 
+const events::DeadLetterSelection kOutOfOrder{.out_of_order = true};
+
 TEST_F(EventsOnBroker, a_subscriber_version_is_recorded_while_a_member_has_it) {
   run([this]() -> Task<> {
     constexpr auto kSubscriber = events::SchemaRole::kSubscriber;
@@ -461,7 +463,7 @@ TEST_F(EventsOnBroker, a_redrive_runs_on_the_instance_that_has_its_key_after_par
           const auto bank = co_await bus("bank");
           co_await bank->publish(Paid{}, key, {.topic = "orders"});
           co_await until([&] { return !handled_by.empty(); });
-          co_await bank->dead_letters().redrive("orders", "order", {});
+          co_await bank->dead_letters().redrive("orders", "order", kOutOfOrder);
           co_await until([&] { return handled_by.size() >= 2; });
         });
     EXPECT_EQ(handled_by.at(0), handled_by.at(1));
@@ -512,11 +514,11 @@ TEST_F(EventsOnBroker, a_moved_key_is_not_redriven_while_its_former_partition_ha
     co_await producer_->send(unfinished);
     co_await grow_with(moved);
     events::DeadLetters letters(*producer_, *admin_);
-    const auto early = co_await letters.redrive("orders", "order", {}).result();
+    const auto early = co_await letters.redrive("orders", "order", kOutOfOrder).result();
     EXPECT_TRUE(!early && early.error().message().contains("unfinished events in orders[0]"));
     const std::vector<kafka::PartitionOffset> caught_up{{{"orders", 0}, 3}};
     co_await admin_->set_committed("order", caught_up);
-    const std::size_t count = co_await letters.redrive("orders", "order", {});
+    const std::size_t count = co_await letters.redrive("orders", "order", kOutOfOrder);
     EXPECT_EQ(count, 1U);
     const Texts stayed = co_await keys_in("orders.order.retry");
     EXPECT_EQ(stayed, Texts{key_of_partition(0)});
@@ -571,7 +573,7 @@ TEST_F(EventsOnBroker, a_redrive_that_cannot_follow_its_key_becomes_a_dead_lette
                       proceed.set();
                       co_await until_committed(3);
                       const auto bank = co_await bus("bank");
-                      co_await bank->dead_letters().redrive("orders", "order", {});
+                      co_await bank->dead_letters().redrive("orders", "order", kOutOfOrder);
                       co_await until([&] { return !handled.empty(); });
                     });
   });
@@ -605,7 +607,7 @@ TEST_P(OtherPartitioner, a_redrive_follows_its_key) {
     for (std::size_t key = 0; key < kKeys; ++key) co_await write_letter(std::to_string(key), 1, false);
     const Texts unmoved = co_await write_round(2);
     events::DeadLetters letters(*producer_, *admin_);
-    const std::size_t count = co_await letters.redrive("orders", "order", {});
+    const std::size_t count = co_await letters.redrive("orders", "order", kOutOfOrder);
     EXPECT_EQ(count, kKeys);
     const Texts stayed = co_await keys_in("orders.order.retry");
     EXPECT_EQ(stayed, unmoved);
@@ -774,6 +776,22 @@ TEST_F(EventsOnBroker, events_that_were_deleted_unread_are_missing_after_the_gro
                     });
     EXPECT_EQ(gaps.at(0).first_offset, 1);
     EXPECT_EQ(gaps.at(0).end_offset, 3);
+  });
+}
+
+TEST_F(EventsOnBroker, a_letter_that_its_key_has_overtaken_is_redriven_only_on_request) {
+  run([this]() -> Task<> {
+    for (const char* key : {"refunded", "waiting", "waiting"}) co_await write_letter(key, 1, false);
+    const kafka::Record later{.topic = "orders", .key = "refunded", .value = "x"};
+    co_await producer_->send(later);
+    events::DeadLetters letters(*producer_, *admin_);
+    const auto refused = co_await letters.redrive("orders", "order", {}).result();
+    EXPECT_TRUE(!refused && refused.error().message().contains("its key has gone on with orders[0]@3"));
+    Texts sent = co_await keys_in("orders.order.retry");
+    EXPECT_EQ(sent, (Texts{"waiting", "waiting"}));
+    co_await letters.redrive("orders", "order", kOutOfOrder);
+    sent = co_await keys_in("orders.order.retry");
+    EXPECT_EQ(sent, (Texts{"waiting", "waiting", "refunded"}));
   });
 }
 

@@ -14,8 +14,9 @@ namespace {
 
 struct LetterSelection : Selection {
   LetterFilter filter = {};
+  bool out_of_order = false;
 };
-BOOST_DESCRIBE_STRUCT(LetterSelection, (Selection), (filter))
+BOOST_DESCRIBE_STRUCT(LetterSelection, (Selection), (filter, out_of_order))
 
 struct KeyRelease {
   std::string key;
@@ -84,11 +85,12 @@ Task<http::Response> DeadLetterRoutes::settle(Settlement settlement, http::Reque
   const std::string group = request.param("group");
   const std::shared_ptr<BrokerSession> session = co_await broker_->get();
   const Mutex::Guard guard = co_await session->settling().lock();
+  if (settlement == Settlement::kRedrive && selection.out_of_order) settlement = Settlement::kRedriveOutOfOrder;
   std::size_t settled = 0;
   Result<> ended =
       co_await session->letters().settle(settlement, topic, group, selection.ids, settled, selection.filter).result();
   const std::string done =
-      fmt::format("{} {} of {} for {}", settlement == Settlement::kRedrive ? "redrove" : "discarded",
+      fmt::format("{} {} of {} for {}", settlement == Settlement::kDiscard ? "discarded" : "redrove",
                   counted(static_cast<std::int64_t>(settled), "dead letter"), topic, group);
   if (!ended && settled > 0) co_return std::move(ended).error().annotate(done + ", then failed");
   co_await std::move(ended);
