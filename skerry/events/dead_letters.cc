@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -14,6 +15,7 @@
 #include "skerry/events/internal/resolutions.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/internal/record_sender.h"
+#include "skerry/kafka/internal/topic_changes.h"
 #include "skerry/kafka/producer.h"
 #include "skerry/telemetry/log.h"
 
@@ -34,6 +36,13 @@ void inherit_cause(DeathCertificate& death, const DeathCertificate& earlier) {
 struct UnresolvedLetters {
   std::map<std::int64_t, DeadLetter> letters;   // by offset
   std::map<std::string, std::int64_t> offsets;  // by event name
+  /// The end of the partition, or its first record that Skerry has not written.
+  std::int64_t known_until = 0;
+
+  /// No record before this offset is needed.
+  std::int64_t first_needed() const {
+    return letters.empty() ? known_until : std::min(known_until, letters.begin()->first);
+  }
 
   void take(kafka::Record record) {
     if (const std::string* event = internal::resolved_event(record)) {
@@ -53,29 +62,70 @@ struct UnresolvedLetters {
       }
       letters.emplace(offset, *std::move(letter));
     } else {
+      known_until = std::min(known_until, offset);
       log::warning("skipping an invalid record in a dead letter topic", {{"error", letter.error().to_string()}});
     }
   }
 };
 
-Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string queue) {
+// Empty for a topic that does not exist.
+Task<std::vector<kafka::TopicPartition>> partitions_of_queue(kafka::Admin& admin, std::string queue) {
+  std::vector<kafka::TopicPartition> partitions;
   auto description = co_await admin.topic(queue).result();
-  if (!description && description.error().code() == Code::kNotFound) co_return std::vector<DeadLetter>();
+  if (!description && description.error().code() == Code::kNotFound) co_return partitions;
   const kafka::TopicDescription topic = co_await std::move(description);
+  for (const kafka::PartitionDescription& one : topic.partitions) partitions.push_back({queue, one.partition});
+  co_return partitions;
+}
+
+Task<UnresolvedLetters> read_unresolved(kafka::Admin& admin, kafka::TopicPartition where) {
+  const kafka::Watermarks marks = co_await admin.watermarks(where);
+  UnresolvedLetters found;
+  found.known_until = marks.end;
+  for (std::int64_t next = marks.first; next < marks.end;) {
+    auto records = co_await admin.read_range(where, next, marks.end);
+    if (records.empty()) break;
+    next = records.back().offset + 1;
+    for (kafka::Record& record : records) found.take(std::move(record));
+  }
+  co_return found;
+}
+
+Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string queue) {
+  const std::vector<kafka::TopicPartition> partitions = co_await partitions_of_queue(admin, std::move(queue));
   std::vector<DeadLetter> letters;
-  for (const kafka::PartitionDescription& partition : topic.partitions) {
-    const kafka::TopicPartition where{queue, partition.partition};
-    const kafka::Watermarks marks = co_await admin.watermarks(where);
-    UnresolvedLetters found;
-    for (std::int64_t next = marks.first; next < marks.end;) {
-      auto records = co_await admin.read_range(where, next, marks.end);
-      if (records.empty()) break;
-      next = records.back().offset + 1;
-      for (kafka::Record& record : records) found.take(std::move(record));
-    }
+  for (const kafka::TopicPartition& where : partitions) {
+    UnresolvedLetters found = co_await read_unresolved(admin, where);
     for (auto& [offset, letter] : found.letters) letters.push_back(std::move(letter));
   }
   co_return letters;
+}
+
+Task<> delete_up_to(kafka::Admin& admin, kafka::TopicPartition where, std::int64_t end) {
+  const kafka::Watermarks marks = co_await admin.watermarks(where);
+  if (end <= marks.first || end > marks.end) co_return;
+  co_await kafka::internal::delete_records_before(admin.options(), std::move(where), end);
+}
+
+Task<> try_delete_resolved(kafka::Admin& admin, std::string topic, std::string group) {
+  const auto partitions = co_await partitions_of_queue(admin, dead_letter_topic(topic, group));
+  for (const kafka::TopicPartition& where : partitions) {
+    const UnresolvedLetters found = co_await read_unresolved(admin, where);
+    co_await delete_up_to(admin, where, found.first_needed());
+  }
+  const std::string retries = retry_topic(topic, group);
+  const std::vector<kafka::PartitionOffset> commits = co_await admin.committed(group);
+  for (const kafka::PartitionOffset& commit : commits) {
+    if (commit.partition.topic == retries) co_await delete_up_to(admin, commit.partition, commit.offset);
+  }
+}
+
+// Neither topic expires. The decisions stand if this fails, and the next call tries again.
+Task<> delete_resolved(kafka::Admin& admin, std::string topic, std::string group) {
+  const Result<> deleted = co_await try_delete_resolved(admin, topic, group).result();
+  if (deleted) co_return;
+  log::warning("the data of resolved dead letters stays in Kafka, because it could not be deleted",
+               {{"topic", topic}, {"group", group}, {"error", deleted.error().to_string()}});
 }
 
 Task<kafka::Record> read_original(kafka::Admin& admin, DeathCertificate death) {
@@ -251,8 +301,11 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
     return letter.partition == selection.one->partition && letter.offset == selection.one->offset;
   });
   if (wanted != letters.end()) co_return std::vector<DeadLetter>{std::move(*wanted)};
-  // Already resolved or never existed; show() distinguishes the two.
-  (void)co_await show(topic, group, selection.one->partition, selection.one->offset);
+  const kafka::TopicPartition where{dead_letter_topic(topic, group), selection.one->partition};
+  const Result<kafka::Watermarks> marks = co_await admin_.watermarks(where).result();
+  const bool is_deleted = marks && selection.one->offset < marks->first;
+  // Fails for a letter that has never existed.
+  if (!is_deleted) (void)co_await show(topic, group, selection.one->partition, selection.one->offset);
   co_return Error::failed_precondition(
       "the dead letter at {}[{}]@{} was redriven or discarded already, or its event has a later letter",
       dead_letter_topic(topic, group), selection.one->partition, selection.one->offset);
@@ -274,10 +327,11 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
   internal::OvertakenLetters overtaken;
   if (!selection.out_of_order) overtaken = co_await internal::find_overtaken(admin_, topic, &letters, &unresolved);
   internal::RedriveRouter router(admin_, topic, group, letters);
-  internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
+  internal::RetryTopic retries(producer_, admin_, topic, group);
   LetterSender sender(admin_, retries, router, resolutions, std::move(left_of_key), std::move(overtaken));
   const auto send = [&sender](std::vector<DeadLetter> batch) { return sender.send(std::move(batch)); };
   Result<> ended = co_await in_batches(std::move(letters), resolutions, send).result();
+  if (ended) co_await delete_resolved(admin_, topic, group);
   if (ended) ended = sender.outcome();
   if (!ended) co_return std::move(ended).error().with_detail("redriven", std::to_string(sender.count()));
   co_return sender.count();
@@ -290,7 +344,7 @@ Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, Dea
   letters = co_await selected(topic, group, std::move(letters), selection);
   if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
   internal::RedriveRouter router(admin_, topic, group, letters);
-  internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
+  internal::RetryTopic retries(producer_, admin_, topic, group);
   std::size_t count = 0;
   co_await in_batches(std::move(letters), resolutions, [&](std::vector<DeadLetter> batch) -> Task<> {
     std::vector<kafka::Record> resolved;
@@ -304,6 +358,7 @@ Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, Dea
     co_await resolutions.write(std::move(resolved));
     count += batch.size();
   });
+  co_await delete_resolved(admin_, topic, group);
   co_return count;
 }
 

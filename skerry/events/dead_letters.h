@@ -12,7 +12,9 @@
 // unless the selection allows that.
 //
 // Kafka cannot delete individual records, so each decision is appended to the dead letter topic as a record with the
-// header `dlq_resolved`. This works on any broker and with concurrent operators. The topic's retention applies.
+// header `dlq_resolved`. This works on any broker and with concurrent operators. Each redrive and discard then
+// deletes what precedes the first unresolved letter, and what the group has read of its retry topic. That needs the
+// permission Delete on both topics.
 #pragma once
 
 #include <chrono>
@@ -71,7 +73,7 @@ class DeadLetters {
   /// Returns the first `limit` unresolved dead letters of a topic and group, sorted by partition and offset. Empty if
   /// there has never been one.
   Task<std::vector<DeadLetter>> list(std::string topic, std::string group, std::size_t limit = kMaxListedDeadLetters);
-  /// Returns one dead letter, resolved or not. Errors: NOT_FOUND.
+  /// Returns one dead letter, unless it has been deleted. Errors: NOT_FOUND.
   Task<DeadLetter> show(std::string topic, std::string group, std::int32_t partition, std::int64_t offset);
 
   /// Sends the selected letters back, in order within each partition, and returns their number. If the call is

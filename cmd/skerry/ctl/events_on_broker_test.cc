@@ -795,4 +795,26 @@ TEST_F(EventsOnBroker, a_letter_that_its_key_has_overtaken_is_redriven_only_on_r
   });
 }
 
+TEST_F(EventsOnBroker, resolved_letters_are_deleted_up_to_the_first_unresolved_one) {
+  run([this]() -> Task<> {
+    for (const char* key : {"a", "b", "c"}) co_await write_letter(key, 1, false);
+    events::DeadLetters letters(*producer_, *admin_);
+    const events::DeadLetterSelection outer{.filter = [](const auto& letter) { return letter.record.key != "b"; }};
+    co_await letters.discard("orders", "order", outer);
+    const auto first = co_await letters.show("orders", "order", 0, 0).result();
+    EXPECT_TRUE(!first && first.error().code() == Code::kNotFound);
+    const std::size_t redriven = co_await letters.redrive("orders", "order", {});
+    EXPECT_EQ(redriven, 1U);
+    Texts left = co_await keys_in("orders.order.dlq");
+    EXPECT_EQ(left, Texts{});
+    left = co_await keys_in("orders.order.retry");
+    EXPECT_EQ(left, Texts{"b"}) << "the group has not read it";
+    const std::vector<kafka::PartitionOffset> read{{{"orders.order.retry", 0}, 1}};
+    co_await admin_->set_committed("order", read);
+    co_await letters.discard("orders", "order", {});
+    left = co_await keys_in("orders.order.retry");
+    EXPECT_EQ(left, Texts{});
+  });
+}
+
 }  // namespace skerry::cmd::events_on_broker_test

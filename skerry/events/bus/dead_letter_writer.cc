@@ -3,6 +3,7 @@
 
 #include <boost/describe/class.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 
@@ -35,6 +36,24 @@ BOOST_DESCRIBE_STRUCT(UnsentRow, (), (id, record))
 bool is_outage(const Error& error) {
   return error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded ||
          error.code() == Code::kAborted || error.detail("retry") == "yes";
+}
+
+// Returns the number of instructions ever sent to the group, or nullopt if it has not read them all.
+Task<std::optional<std::int64_t>> count_read_instructions(kafka::Admin& admin, std::string topic, std::string group) {
+  const std::string retries = retry_topic(topic, group);
+  auto found = co_await admin.topic(retries).result();
+  if (!found && found.error().code() == Code::kNotFound) co_return 0;
+  const kafka::TopicDescription description = co_await std::move(found);
+  const std::vector<kafka::PartitionOffset> commits = co_await admin.committed(group);
+  std::int64_t count = 0;
+  for (const kafka::PartitionDescription& partition : description.partitions) {
+    const kafka::TopicPartition where{retries, partition.partition};
+    const kafka::Watermarks marks = co_await admin.watermarks(where);
+    const auto commit = std::ranges::find(commits, where, &kafka::PartitionOffset::partition);
+    if (std::max(marks.first, commit == commits.end() ? 0 : commit->offset) < marks.end) co_return std::nullopt;
+    count += marks.end;
+  }
+  co_return count;
 }
 
 // A lease that ends far beyond its duration was taken before the clock went back.
@@ -185,7 +204,6 @@ Task<> DeadLetterWriter::send_unsent_of(std::string queue) {
   }
 }
 
-// A resolved letter counts as present: its redrive may still be on the way, and releases the hold in the right order.
 Task<std::set<HeldKeys::Hold>> DeadLetterWriter::without_letter(std::string queue, std::set<HeldKeys::Hold> holds) {
   auto found = co_await admin_.topic(queue).result();
   if (!found && found.error().code() == Code::kNotFound) {
@@ -216,10 +234,15 @@ Task<> DeadLetterWriter::release_orphaned_holds(std::string topic, std::string g
   const HeldKeys keys(group);
   const std::string queue = dead_letter_topic(topic, group);
   std::set<HeldKeys::Hold> holds = co_await keys.list(*database_, topic);
+  if (holds.empty()) co_return;
+  // A redriven letter is deleted at once, and its hold must last until the group has handled the redrive.
+  const std::optional<std::int64_t> before = co_await count_read_instructions(admin_, topic, group);
   const std::int64_t unsent = co_await count_unsent(queue);
-  if (holds.empty() || unsent > 0) co_return;
+  if (!before || unsent > 0) co_return;
   const std::set<HeldKeys::Hold> orphans = co_await without_letter(queue, std::move(holds));
   if (orphans.empty()) co_return;
+  const std::optional<std::int64_t> after = co_await count_read_instructions(admin_, topic, group);
+  if (after != before) co_return;
   co_await database_->transaction([&](sql::Transaction& tx) -> Task<> {
     for (const auto& [key, position] : orphans) co_await keys.release(tx, key, position);
   });

@@ -30,6 +30,7 @@ Task<> Resolutions::refresh() {
 Task<> Resolutions::read_partition(std::int32_t partition, std::int64_t& next) {
   const kafka::TopicPartition where{queue_, partition};
   const kafka::Watermarks marks = co_await admin_.watermarks(where);
+  first_[partition] = marks.first;
   for (next = std::max(next, marks.first); next < marks.end;) {
     // Reading costs a fetch, and usually all new records are this object's.
     if (const auto own = written_.extract({partition, next})) {
@@ -60,6 +61,8 @@ void Resolutions::note(Position letter, bool is_own, bool is_redrive) {
 }
 
 bool Resolutions::is_resolved(const DeadLetter& letter) const {
+  if (const auto first = first_.find(letter.partition); first != first_.end() && letter.offset < first->second)
+    return true;
   const auto event = events_.find(event_name(letter.record));
   return resolved_.contains({letter.partition, letter.offset}) ||
          (event != events_.end() && event->second > letter.offset);

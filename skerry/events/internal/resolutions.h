@@ -46,6 +46,7 @@ class Resolutions {
   const std::string queue_;
   const bool redrives_;
   std::map<std::int32_t, std::int64_t> next_;   // by partition
+  std::map<std::int32_t, std::int64_t> first_;  // by partition; earlier letters were resolved and deleted
   std::map<Position, std::int64_t> written_;    // this object's unread records, and the offsets of their letters
   std::set<Position> resolved_;                 // letters
   std::map<Position, bool> redriven_here_;      // by letter: whether its first redrive was this one
