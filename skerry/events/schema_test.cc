@@ -112,7 +112,7 @@ TEST(EventSchema, a_field_that_is_read_but_not_sent_is_a_mismatch_unless_it_is_o
   const auto writer = [](const char* lost) { return SchemaEntry{"payments", {}, "till", without(lost)}; };
   EXPECT_EQ(internal::schema_mismatches({}, old, reader), Texts());
   EXPECT_EQ(internal::schema_mismatches({}, writer("lines"), reader),
-            Texts{"Paid.lines is not sent, so it is read as its default"});
+            Texts{"Paid.lines is not sent, so it is read as its default, if it has one"});
   EXPECT_EQ(internal::schema_mismatches({reader}, writer("note"), reader), Texts());
   EXPECT_EQ(internal::schema_mismatches({old}, writer("note"), reader).size(), 1U);
 }

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/kafka/admin.h"
 
+#include <sys/resource.h>
+
 #include <algorithm>
 
 #include "skerry/async/sleep.h"
+#include "skerry/base/defer.h"
 #include "skerry/kafka/testing/helpers.h"
 #include "skerry/testing/eventually.h"
 
@@ -17,6 +20,19 @@ class AdminTest : public ::testing::Test {
   Task<std::shared_ptr<Admin>> make_admin() { return Admin::create({.connection = cluster_.connection()}); }
   testing::Cluster cluster_;
 };
+
+TEST(Admin, a_shortage_of_descriptors_is_an_error) {
+  run([]() -> Task<> {
+    rlimit usual{};
+    EXPECT_EQ(::getrlimit(RLIMIT_NOFILE, &usual), 0);
+    const rlimit none{.rlim_cur = 0, .rlim_max = usual.rlim_max};
+    const Defer restore([&usual] { (void)::setrlimit(RLIMIT_NOFILE, &usual); });
+    EXPECT_EQ(::setrlimit(RLIMIT_NOFILE, &none), 0);
+    const AdminOptions options{.connection = {.brokers = "127.0.0.1:1"}};
+    const auto admin = co_await Admin::create(options).result();
+    EXPECT_TRUE(!admin && admin.error().code() == Code::kUnavailable);
+  });
+}
 
 TEST_F(AdminTest, describes_topics) {
   const std::string topic = cluster_.new_topic("described", 3);

@@ -92,7 +92,7 @@ class OnSqlite(Loop):
         with self.system("--watch") as dev:
             with contextlib.closing(sqlite3.connect(self.edit_and_redo(dev))) as copy:
                 self.assertEqual(copy.execute("select body from notes").fetchall(), [("precious",)])
-            dev.process.wait_for("the database is older than the group's place")
+            dev.process.wait_for("the database lacks events")
             self.shell("skerry ctl catch-up notes")
             wait_until("the replay has arrived", lambda: dev.request("GET", "/notes").json == ["precious"])
             with contextlib.closing(sqlite3.connect(dev.data / "services/notes/notes.db")) as other:

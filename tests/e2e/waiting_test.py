@@ -180,7 +180,7 @@ class Courier(operating.Operating):
         restore()
         self.parcel("r4", "r")
         self.assertIn("lacks up to 2 events", self.problem(problem)["cause"])
-        self.assertIn("the database is older", self.shop.output())
+        self.assertIn("the database lacks events", self.shop.output())
         [plan] = self.ctl("catch-up", "courier", "--dry-run")["topics"]
         self.assertEqual((plan["missing"], plan["lost"], self.group()["replays"]), (2, 0, []))
         self.assertIn("replaying", self.text("catch-up", "courier"))

@@ -30,7 +30,7 @@ EventMetrics::EventMetrics(telemetry::Metrics& metrics)
       queued_retries(metrics.gauges("skerry_events_queued_retries", "Events that wait in the retry queue",
                                     {"topic", "group", "partition"})),
       paused(metrics.gauges("skerry_events_paused", "1 while an operator has paused the consumer group", {"group"})),
-      missing(metrics.gauges("skerry_events_missing", "Handled events that the database may lack, as after a restore",
+      missing(metrics.gauges("skerry_events_missing", "Events that the database may lack: restored, or deleted unread",
                              {"topic", "group", "partition"})),
       scheduled(metrics.gauge("skerry_events_scheduled", "Scheduled events that are not yet published")),
       unsent_dead_letters(metrics.gauge("skerry_events_unsent_dead_letters",
