@@ -33,6 +33,14 @@ void ServiceBus::use_topics(const std::vector<std::string>& topics) {
   topics_.insert(topics_.end(), topics.begin(), topics.end());
 }
 
+Result<> ServiceBus::check_for_slots() const {
+  if (topic_for_any_instance_.empty()) return {};
+  return fail(Error::failed_precondition(
+      "app.subscribe would give each event of {0} to any one slot. For every slot to get it, call "
+      "app.events()->subscribe<T>(\"{0}\", app.slot().name, handler); if any slot will do, pass app.name() there",
+      topic_for_any_instance_));
+}
+
 bool ServiceBus::needs_database() const {
   return std::ranges::any_of(subscriptions_, [](const Subscription& subscription) {
     return internal::needs_database(subscription.handler, subscription.options);

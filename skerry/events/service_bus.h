@@ -50,6 +50,15 @@ class ServiceBus {
   void subscribe(std::string topic, std::string group, H handler, SubscribeOptions options = {}) {
     add({std::move(topic), std::move(group), internal::erase<T>(std::move(handler)), std::move(options)});
   }
+  /// For Service::subscribe: in the group that is named after the source.
+  template <EventMessage T, class H>
+  void subscribe_as_service(std::string topic, H handler, SubscribeOptions options = {}) {
+    if (!internal::kTransactional<T, H>) topic_for_any_instance_ = topic;
+    subscribe<T>(std::move(topic), options_.source, std::move(handler), std::move(options));
+  }
+  /// For a Service with several slots, each of which has data of its own. Fails with FAILED_PRECONDITION if a handler
+  /// of subscribe_as_service() takes no transaction of the shared database, since any slot would get its events.
+  Result<> check_for_slots() const;
   /// Names further topics for run() to create if they are missing.
   void use_topics(const std::vector<std::string>& topics);
   /// True if a subscription has a transactional handler, an ordering or a retry queue.
@@ -107,6 +116,7 @@ class ServiceBus {
   BusOptions options_;
   std::vector<Subscription> subscriptions_;
   std::vector<std::string> topics_;
+  std::string topic_for_any_instance_;
   std::function<void(kafka::Record)> on_publish_;
   bool running_ = false;
   // A bus has an outbox of its own, so at most one of the next two is set.

@@ -29,6 +29,9 @@ void connect_service_bus(Service& app, ServiceState& state) {
   } else if (!state.is_platform_command() && state.variable(kUnsharedBrokerVariable)) {
     state.refuse(Error::failed_precondition("{}", kUnsharedBrokerReason));
   }
+  if (const auto slot = state.slot().number(); slot && slot->count > 1) {
+    if (Result<> checked = bus->check_for_slots(); !checked) state.refuse(std::move(checked).error());
+  }
   const bool exposes =
       app.flag("--expose-waiting-events", false, "Show and change waiting events on an admin port beyond loopback",
                "SKERRY_EXPOSE_WAITING_EVENTS");

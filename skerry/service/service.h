@@ -197,10 +197,11 @@ class Service {
 
   /// Handles the topic's events of type T, a protobuf message or a described struct, in the consumer group named after
   /// the service. The handler takes (T), or (T, sql::Transaction&) to take effect exactly once in database(); see
-  /// skerry/events/subscribe.h. Call before run(). Include skerry/events/service_bus.h and link skerry::service_events.
+  /// skerry/events/subscribe.h. A service with several slots does not start with the first kind. Call before run().
+  /// Include skerry/events/service_bus.h and link skerry::service_events.
   template <class T, class H, class Options = events::SubscribeOptions>
   void subscribe(std::string topic, H handler, Options options = {}) {
-    bus<T>().template subscribe<T>(std::move(topic), name(), std::move(handler), std::move(options));
+    bus<T>().template subscribe_as_service<T>(std::move(topic), std::move(handler), std::move(options));
   }
   /// Publishes the event if `tx`, a transaction of database(), commits. Events with the same key stay in order.
   template <class M, class Options = events::PublishOptions>

@@ -122,6 +122,16 @@ TEST(ServiceEvents, a_plain_record_is_refused_if_its_type_is_ambiguous_or_the_su
   EXPECT_TRUE(std::filesystem::is_empty(service.app().data_directory())) << "no handler needs a database";
 }
 
+TEST(ServiceEvents, a_service_with_slots_must_say_which_of_them_gets_an_event) {
+  const TestServiceOptions second{.environment = {{"SKERRY_SLOT", "1"}, {"SKERRY_SLOTS", "2"}}};
+  const auto handler = [](Deposited) -> Task<> { co_return; };
+  const auto for_any = [&](Service& app) { app.subscribe<Deposited>("deposits", handler); };
+  EXPECT_THROW(TestService("index", for_any, second), std::runtime_error);
+  const auto for_each = [&](Service& app) { app.events()->subscribe<Deposited>("deposits", "index-slot-1", handler); };
+  EXPECT_TRUE(TestService("index", for_each, second).deliver("deposits", Deposited{1}));
+  EXPECT_TRUE(TestService("bank", set_up_usual_bank, second).deliver("deposits", Deposited{1}));
+}
+
 TEST(ServiceEvents, an_early_event_waits_for_its_predecessor) {
   TestService bank("bank", [](Service& app) {
     app.database({"create table entries (n integer primary key, cents integer not null)"});
