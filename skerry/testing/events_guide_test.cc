@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Runs the samples of docs/build/events.md.
+#include <gtest/gtest.h>
+
+#include "skerry/events/service_bus.h"
+#include "skerry/testing/test_service.h"
+
+namespace skerry::events_guide {
+
+using namespace std::chrono_literals;
+
+struct OrderPlaced {
+  std::string id;
+  std::int64_t cents;
+};
+BOOST_DESCRIBE_STRUCT(OrderPlaced, (), (id, cents))
+
+struct PaymentOverdue {
+  std::string id;
+};
+BOOST_DESCRIBE_STRUCT(PaymentOverdue, (), (id))
+
+void set_up_orders(Service& app) {
+  sql::Database& db = app.database({"create table orders (id text primary key, cents bigint not null)"});
+  app.post("/orders", [&](http::FromJson<OrderPlaced> order) -> Task<OrderPlaced> {
+    co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
+      co_await tx.execute("insert into orders values (?, ?)", order->id, order->cents);
+      co_await app.publish(tx, "orders", *order, order->id);
+    });
+    co_return *order;
+  });
+}
+
+void set_up_billing(Service& app) {
+  app.database({"create table invoices (id text not null, cents bigint not null)"});
+  app.subscribe<OrderPlaced>("orders", [](OrderPlaced order, sql::Transaction& tx) -> Task<> {
+    if (order.cents <= 0) co_await Error::invalid_argument("nothing to bill");
+    co_await tx.execute("insert into invoices values (?, ?)", order.id, order.cents);
+  });
+}
+
+Task<> charge_card(std::string /*idempotency_key*/, std::int64_t /*cents*/) { co_return; }
+
+void set_up_payment(Service& app) {
+  sql::Database& db = app.database({"create table charges (id text not null)"});
+  app.subscribe<OrderPlaced>("orders", [&db](OrderPlaced order, events::EventContext context) -> Task<> {
+    co_await charge_card(context.event().id, order.cents);
+    co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
+      const bool is_first = co_await context.claim(tx);
+      if (is_first) co_await tx.execute("insert into charges values (?)", order.id);
+    });
+  });
+}
+
+Task<> expect_payment(Service& app, sql::Transaction& tx, std::string id) {
+  const events::PublishOptions later{.delay = 15min, .schedule_name = "overdue/" + id};
+  co_await app.publish(tx, "reminders", PaymentOverdue{id}, id, later);
+}
+
+Task<bool> note_payment(Service& app, sql::Transaction& tx, std::string id) {
+  return app.events()->cancel(tx, "overdue/" + id);
+}
+
+std::int64_t count_rows(testing::TestService& service, std::string table) {
+  sql::Database& db = service.app().database();
+  return service.run([&] { return db.exactly_one<std::int64_t>("select count(*) from " + table); }).value();
+}
+
+TEST(Orders, an_order_is_published) {
+  testing::TestService orders("orders", set_up_orders);
+  orders.post("/orders", R"({"id":"o-1","cents":990})");
+  EXPECT_EQ(orders.published<OrderPlaced>("orders").at(0).cents, 990);
+}
+
+TEST(Billing, an_order_without_an_amount_is_refused) {
+  testing::TestService billing("billing", set_up_billing);
+  EXPECT_TRUE(billing.deliver("orders", OrderPlaced{"o-1", 990}));
+  EXPECT_FALSE(billing.deliver("orders", OrderPlaced{"o-2", 0}));
+}
+
+TEST(EventsGuide, an_event_that_arrives_twice_is_charged_once) {
+  testing::TestService payment("payment", set_up_payment);
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE(payment.deliver("orders", OrderPlaced{"o-1", 990}, "o-1", {.id = "e-1"}));
+  EXPECT_EQ(count_rows(payment, "charges"), 1);
+}
+
+TEST(EventsGuide, a_payment_cancels_its_reminder) {
+  testing::TestService billing("billing", set_up_billing);
+  Service& app = billing.app();
+  const auto expect = [&app](sql::Transaction& tx) { return expect_payment(app, tx, "o-1"); };
+  const auto note = [&app](sql::Transaction& tx) { return note_payment(app, tx, "o-1"); };
+  EXPECT_TRUE(billing.run([&] { return app.database().transaction(expect); }));
+  EXPECT_TRUE(billing.run([&] { return app.database().transaction(note); }).value());
+}
+
+}  // namespace skerry::events_guide
