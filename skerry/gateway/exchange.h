@@ -19,8 +19,8 @@ class Exchange {
  public:
   explicit Exchange(internal::ExchangeState* state) : state_(state) {}
 
-  /// Later stages and the upstream see your changes, but the route stays the same. If you read the body, assign a new
-  /// one.
+  /// Later stages and the upstream see your changes, but the route stays the same. A changed target is not checked for
+  /// admin paths. If you read the body, assign a new one.
   http::Request& request() const;
   /// Whom the route's `auth` has identified. Null for an anonymous caller, and before authentication.
   const auth::Identity* identity() const;

@@ -58,7 +58,8 @@ StageType stage_type(std::string name, Place place) {
 
 class Program {
  public:
-  /// Lets routes use T under this name. Stages in the same place run in the order in which they are added.
+  /// Lets routes use T under this name, with its settings or `true` for the defaults.
+  /// Stages in the same place run in the order in which they are added.
   template <Stage T>
   Program& add(std::string name, Place place = Place::kAfterAuth) {
     types_.push_back(internal::stage_type<T>(std::move(name), place));

@@ -49,6 +49,9 @@ void add_gateway_flags(CLI::App* command, platform::GatewayCommand& options) {
 CLI::App* add_explain_command(CLI::App& gateway, platform::ExplainCommand& options) {
   CLI::App* command =
       gateway.add_subcommand("explain", "Say which route and stages a request takes, without sending it");
+  command->footer(
+      "Only `auth` may use the network. Secrets appear as their references. Routes that services advertise,\n"
+      "and the registry's document, are not considered.");
   command->add_option("REQUEST", options.words, "An optional method, and a URL or a path: GET /api/orders/7")
       ->required()
       ->expected(1, 2);
@@ -69,6 +72,9 @@ GatewayCommandLine::GatewayCommandLine(CLI::App& command, platform::gateway::Sec
   command.add_option("FILE", options_.project_file,
                      "The project file with the routes; changes apply without a restart");
   CLI::App* check = command.add_subcommand("check", "Validate a project file without serving it");
+  check->footer(
+      "It loads secrets and certificates, but neither listens nor connects, so it does not read the\n"
+      "registry's document. The exit code is 0, or 2 after the first error.");
   check->add_option("FILE", options_.project_file, "The project file")->required();
   // Only now: CLI11 2.7 refuses an argument whose name a command that it falls through to has too.
   check->fallthrough();

@@ -30,11 +30,18 @@ struct AccessLogSettings {
   std::vector<std::string> query_parameters;
 
   void declare(Fields& fields) {
-    fields.add("format", format, "The format of a line.");
-    fields.add("path", path, "The file or named pipe. Without it, lines go to standard output.");
+    fields.add("format", format,
+               "The format of a line. `ecs` is the Elastic Common Schema, and `combined` is Apache's. `json` has time, "
+               "client, method, scheme, host, path, query, http_version, referer, user_agent, subject, route, "
+               "upstream, cache, error, request_id, trace_id, status, bytes and duration_ms.");
+    fields.add("path", path,
+               "The file or named pipe. Without it, lines go to standard output. A file that was moved is reopened "
+               "without a signal, and a symbolic link is not rotated.");
     fields.add("max_size", max_size, "The size at which the file is rotated; 0 leaves rotation to another program.");
     fields.add("max_files", max_files, "How many rotated files are kept.");
-    fields.add("buffer_size", buffer_size, "The memory for lines that wait to be written. Further lines are dropped.");
+    fields.add("buffer_size", buffer_size,
+               "The memory for lines that wait to be written. Further lines are dropped. "
+               "`gateway_access_log_dropped_total` counts them.");
     fields.add("query_parameters", query_parameters, "The query parameters to log. All others are left out.");
   }
   Result<> validate() const {
@@ -50,7 +57,11 @@ struct AccessLogSettings {
 struct AccessLogKeys {
   std::optional<AccessLogSettings> access_log;
 
-  void declare(Fields& fields) { fields.add("access_log", access_log, "Logs one line per request."); }
+  void declare(Fields& fields) {
+    fields.add("access_log", access_log,
+               "Logs one line per request. The line is written when the response ends, or at a WebSocket's handshake. "
+               "Status 499 means that the client left first. Values are cut at 1 KiB.");
+  }
 };
 
 /// A request's record, written on destruction.

@@ -30,15 +30,20 @@ Result<> ExternalAccountSettings::validate() const {
 }
 
 void AcmeSettings::declare(Fields& fields) {
-  fields.required("hosts", hosts, "The host names. Each gets its own certificate. A wildcard needs `dns_command`.");
+  fields.required(
+      "hosts", hosts,
+      "The host names. Each gets its own certificate. A wildcard needs `dns_command`. It covers one label.");
   for (std::string& host : hosts) make_lower_case(host);
   fields.required("storage", storage, "A writable folder that outlasts restarts, for the certificates and their keys.");
   fields.required("accept_terms", accept_terms, "Must be `true`: you agree to the CA's terms of service.");
   fields.add("email", email, "The contact address for a new account.");
-  fields.add("directory", directory, "The CA's ACME directory.");
+  fields.add("directory", directory,
+             "The CA's ACME directory. After a change, the previous CA's certificates serve until the new one "
+             "delivers, unless its host name contains `staging`.");
   fields.add("ca", ca, "The CAs that the ACME server's own certificate is from, instead of the system's.");
   if (fields.add("dns_command", dns_command,
-                 "A program that gets `present` or `cleanup`, the name of a TXT record, and its value."))
+                 "A program that gets `present` or `cleanup`, the name of a TXT record, and its value. Scripts for "
+                 "lego's `exec` provider fit. It has five minutes for `present`, and 30 seconds for `cleanup`."))
     challenges = {std::string(kDnsChallenge)};
   if (fields.add("dns_delay", dns_delay, "How long the record takes to reach all name servers.") &&
       !fields.lookup("dns_command").is_set())
@@ -50,7 +55,9 @@ void AcmeSettings::declare(Fields& fields) {
   fields.add(
       "shared_secret", shared_secret,
       "Shares the certificates with other gateways through the registry, encrypted with these 32 or more bytes.");
-  add_positive(fields, "retry_delay", retry_delay, "The pause after a failure. It doubles with each one, up to 6h.");
+  add_positive(fields, "retry_delay", retry_delay,
+               "The pause after a failure. It doubles with each one, up to 6h. A restart does not shorten it, but "
+               "`skerry ctl gateway set acme HOST renew` does.");
 }
 
 Result<> AcmeSettings::validate() const {

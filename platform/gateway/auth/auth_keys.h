@@ -43,7 +43,7 @@ struct RouteAuth {
   }
   void declare(Fields& fields) {
     fields.required("any_of", any_of, "The providers to try, in order.");
-    fields.add("optional", optional, "Also admits requests without credentials.");
+    fields.add("optional", optional, "Also admits requests without credentials. Invalid ones are still refused.");
   }
   Result<> validate() const {
     if (any_of.empty()) return fail(invalid_field("any_of", "name a provider, or write `auth: none`"));

@@ -34,7 +34,10 @@ struct AllowRule : auth::Policy {
     add_restriction(fields, "roles", roles, "The caller needs one of these roles.");
     add_restriction(fields, "subjects", subjects,
                     "The caller must be one of these. `{name}` stands for a path parameter.");
-    add_restriction(fields, "claims", claims, "Each claim needs one of the listed values, which may also be `{name}`.");
+    add_restriction(
+        fields, "claims", claims,
+        "Each claim needs one of the listed values, which may also be `{name}`. A dot selects a nested claim, and "
+        "conditions on one array must hold for the same element. A parameter with `;` or `%2F` matches nobody.");
     warn_of_patterns(fields, subjects);
     for (const auto& [name, values] : claims) warn_of_patterns(fields, values);
     for (const std::string& scope : scopes) {

@@ -58,7 +58,9 @@ void JwtSettings::declare(Fields& fields) {
   fields.required("issuer", rules.issuer, "The token's `iss`. Its keys are discovered unless a source is given.");
   fields.add("other_issuers", rules.other_issuers, kOtherIssuersText);
   const SettingValue audience = fields.custom<std::string, std::vector<std::string>>(
-      "audience", "One of these must be in the token's `aud`. If unset, a token must have no audience.");
+      "audience",
+      "One of these must be in the token's `aud`. If unset, a token must have no audience. An access token without "
+      "`aud` is judged by its `client_id`.");
   if (audience.is_list()) {
     read_setting(audience, rules.other_audiences);
   } else if (audience.is_written()) {
@@ -76,15 +78,20 @@ void JwtSettings::declare(Fields& fields) {
   fields.add("accept_bound_tokens", rules.accept_bound_tokens, kBoundTokensText);
   fields.add("header", source.header, "The header with the token. Empty to read only the cookie.");
   fields.add("scheme", source.scheme, "The word before the token. By default, `Bearer` in `authorization`, else none.");
-  fields.add("cookie", source.cookie, "A cookie that is read when the header has no token.");
+  fields.add("cookie", source.cookie,
+             "A cookie that is read when the header has no token. The request's origin is not checked, so set it with "
+             "`SameSite`.");
   fields.add("jwks_url", jwks.url, "Where to fetch the keys. The host may be a service name.");
   fields.add("public_keys", public_keys, "Fixed keys, each PEM or a JWKS document.");
   fields.add("secret", secret, "A shared secret for HS256, HS384 or HS512.");
   fields.add("algorithms", rules.algorithms, "The accepted algorithms. By default, all that fit the key.");
   fields.add("clock_skew", rules.clock_skew, "The tolerance for `exp` and `nbf`.");
-  fields.add("refresh_interval", jwks.refresh_interval, "How often the keys are fetched.");
+  fields.add("refresh_interval", jwks.refresh_interval,
+             "How often the keys are fetched. A token that names a new key causes a fetch too.");
   fields.add("min_refresh_interval", jwks.min_refresh_interval, "The minimum time between two fetches.");
-  fields.add("max_key_age", jwks.max_age, "How long keys are trusted while they cannot be refreshed.");
+  fields.add("max_key_age", jwks.max_age,
+             "How long keys are trusted while they cannot be refreshed. Meanwhile, a token with an unknown key gets "
+             "503. `skerry run`, and `skerry gateway` with `--registry-cache`, keep a copy for the next start.");
   declare_claim_names(fields, rules.claim_names);
 }
 
@@ -131,7 +138,9 @@ void IntrospectionSettings::declare(Fields& fields) {
   fields.required("url", url, "The introspection endpoint.");
   fields.required("client_id", client_id, "The gateway's client ID at the identity provider.");
   fields.required("client_secret", client_secret, "The gateway's client secret.");
-  add_token_rule(fields, "audience", audience, "If set, it must be in the token's `aud`.");
+  add_token_rule(
+      fields, "audience", audience,
+      "If set, it must be in the token's `aud`. Set it, because some providers report refresh tokens as active.");
   fields.add("accept_bound_tokens", accept_bound_tokens, kBoundTokensText);
   fields.add("cache_ttl", cache_ttl, "How long an active token is cached, which delays its revocation.");
   declare_claim_names(fields, claim_names);
@@ -143,7 +152,8 @@ void ForwardAuthSettings::declare(Fields& fields) {
   fields.required("url", url, "Receives a GET for each request. The host may be a service name.");
   add_copied_headers(fields, "request_headers", request_headers, "The client's headers that the service receives.");
   add_copied_headers(fields, "upstream_headers", upstream_headers,
-                     "The service's response headers that the upstream receives.");
+                     "The service's response headers that the upstream receives. Clients cannot send them on any "
+                     "route, unless they are in `request_headers` too.");
   fields.add("subject_header", subject_header, "The response header with the subject, instead of the standard one.");
 }
 
@@ -183,22 +193,31 @@ void OidcSettings::declare(Fields& fields) {
   fields.required("issuer", issuer, "The identity provider's issuer URL.");
   fields.required("client_id", client_id, "The gateway's client ID at the identity provider.");
   fields.add("client_secret", client_secret, "The client secret. A public client has none.");
-  fields.required("redirect_url", redirect_url, "The public callback URL. The gateway serves its path.");
-  fields.required("cookie_secret", cookie_secret, "Encrypts the cookies. At least 32 random bytes.");
+  fields.required("redirect_url", redirect_url,
+                  "The public callback URL. The gateway serves its path. After a login, the browser returns to its "
+                  "page, or to `/` if that URL exceeds 2 KiB.");
+  fields.required("cookie_secret", cookie_secret,
+                  "Encrypts the cookies. At least 32 random bytes. A new secret ends all sessions.");
   fields.add("scopes", scopes, "The scopes to request.");
   fields.add("userinfo", userinfo, "Adds the claims from the UserInfo endpoint to the ID token's.");
-  fields.add("session_claims", session_claims, "If set, a session keeps only these claims, subject, scopes and roles.");
+  fields.add("session_claims", session_claims,
+             "If set, a session keeps only these claims, subject, scopes and roles. A large session is split into "
+             "cookies, up to three quarters of `max_header_bytes`.");
   fields.add("session_lifetime", session_lifetime, "The time until the user must sign in again.");
   fields.add("logout_path", logout_path, "The path that ends the session.");
   fields.add("post_logout_url", post_logout_url, "Where the browser goes after logout.");
-  fields.add("trusted_origins", trusted_origins, "Other origins whose pages may use the session.");
+  fields.add("trusted_origins", trusted_origins,
+             "Other origins whose pages may use the session. A request from any other gets 403.");
   fields.add("other_origins", other_origins,
              "Further origins of the site. Each has its own callback, at the same path.");
   fields.add("other_issuers", other_issuers, kOtherIssuersText);
   fields.add("client_auth", client_auth, "How the gateway sends the client secret.");
   fields.add("endpoints", endpoints, "URLs that replace those of the discovery document.");
   fields.add("parameters", parameters, "Further parameters of the login request, such as `audience` or `prompt`.");
-  fields.add("refresh", refresh, "Refreshes the tokens and claims, and ends a session that the provider has ended.");
+  fields.add("refresh", refresh,
+             "Refreshes the tokens and claims, and ends a session that the provider has ended. Most providers need "
+             "`offline_access` in `scopes`. During their outage, a session lasts until its refresh is an hour overdue. "
+             "With several gateways, let the provider accept a refresh token twice within a few seconds.");
   fields.add("pass_access_token", pass_access_token, "Sends the access token upstream in `Authorization`.");
   fields.add("logout_hint", logout_hint, "Keeps the ID token, and sends it as `id_token_hint` at logout.");
   declare_claim_names(fields, claim_names);
@@ -255,14 +274,27 @@ Result<> CredentialPlaces::validate() const {
 }
 
 void ProviderSettings::declare(Fields& fields) {
-  fields.add("jwt", jwt, "Verifies signed bearer tokens.");
-  fields.add("api_key", api_key, "Accepts the keys that `skerry ctl keys` issues.");
+  fields.add(
+      "jwt", jwt,
+      "Verifies signed bearer tokens. A token needs `exp` and a subject, and may have 16 KiB. The RS, PS, ES and HS "
+      "algorithms and Ed25519 work. Encrypted tokens, logout tokens and security event tokens are refused.");
+  fields.add(
+      "api_key", api_key,
+      "Accepts the keys that `skerry ctl keys` issues. The registry holds their hashes below `/skerry/api-keys/`, so "
+      "whoever can write there can issue keys. During its outage, the last list applies.");
   fields.add("basic", basic, "Accepts user names and passwords.");
-  fields.add("client_certificate", client_certificate, "Accepts certificates signed by `tls.client_ca`.");
+  fields.add("client_certificate", client_certificate,
+             "Accepts certificates signed by `tls.client_ca`. The subject is the first URI name, or else the common "
+             "name. The claims are `subject_dn`, `common_name`, `dns_names` and `uris`.");
   fields.add("introspection", introspection, "Asks the identity provider about bearer tokens.");
-  fields.add("forward", forward, "Lets an external service decide.");
+  fields.add("forward", forward,
+             "Lets an external service decide. It gets `X-Forwarded-Method`, `-Proto`, `-Host`, `-Uri` and `-For`. A "
+             "2xx admits the request and may set `x-skerry-auth-*` and cookies. A 3xx or 4xx goes to the client, and "
+             "anything else becomes 503.");
   fields.add("oidc", oidc, "Signs browsers in with OpenID Connect.");
-  fields.add("also_from", also_from, "Further places for a token or an API key, in order of precedence.");
+  fields.add("also_from", also_from,
+             "Further places for a token or an API key, in order of precedence. The usual header comes first, and the "
+             "upstream gets the credential there.");
   fields.add("forward_claims", forward_claims, "The claims that services receive in `x-skerry-auth-claims`.");
   fields.add("timeout", timeout, "The timeout for each call to the identity provider or external service.");
   fields.add("ca", ca, "The CAs for those calls, instead of the system's.");

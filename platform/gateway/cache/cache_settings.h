@@ -40,7 +40,8 @@ struct CacheSettings {
     fields.add("stale_while_revalidate", stale_while_revalidate,
                "How long a stale response is served while it is refreshed, unless the response says otherwise.");
     fields.add("stale_if_error", stale_if_error,
-               "How long a stale response is served while the upstream fails, unless the response says otherwise.");
+               "How long a stale response is served while the upstream fails, unless the response says otherwise. "
+               "Neither this key nor the previous one applies under `s-maxage`, `must-revalidate` or `no-cache`.");
     fields.add("max_wait", max_wait, "How long a request waits for an identical one, or for a body to be buffered.");
     fields.add("max_body_size", max_body_size, "Larger responses are not stored. At most 1/32 of `cache_size`.");
     fields.add("credential_headers", credential_headers,
@@ -58,13 +59,15 @@ struct CacheSettings {
         fields.refuse(key, "expected a list of names, not expressions; a * must come last");
     }
     fields.add("extra_statuses", extra_statuses,
-               "Further statuses, such as 400 or 503, that are stored if the response states its lifetime.");
+               "Further statuses, such as 400 or 503, that are stored if the response states its lifetime. List only "
+               "those that do not depend on who asks.");
     for (const int status : extra_statuses) {
       if (status < 200 || status > 599 || std::ranges::count(kNeverStored, status) > 0)
         fields.check(fail(invalid_field("extra_statuses", fmt::format("status {} cannot be stored", status))));
     }
     fields.add("cdn_cache_control", cdn_cache_control,
-               "Follows `CDN-Cache-Control` (RFC 9213) in place of `Cache-Control` and `Expires`.");
+               "Follows `CDN-Cache-Control` (RFC 9213) in place of `Cache-Control` and `Expires`. But `private` there "
+               "still counts, and so does `no-store` for requests with credentials.");
     fields.add("normalize_vary", normalize_vary,
                "Ignores case and spacing in `Accept-Language` and `Accept-Encoding` when it selects a variant.");
     fields.add("share_public", share_public,
@@ -77,14 +80,20 @@ struct CacheSettings {
 struct CacheKeys {
   std::optional<CacheSettings> cache;
 
-  void declare(Fields& fields) { fields.add("cache", cache, "Stores and reuses responses (RFC 9111)."); }
+  void declare(Fields& fields) {
+    fields.add("cache", cache,
+               "Stores and reuses responses (RFC 9111). The statuses are 200, 203, 204, 300, 301, 308, 404, 405, 410, "
+               "414 and 501, and with a stated lifetime 302, 303 and 307. A URL has at most 32 variants.");
+  }
 };
 
 struct CacheGatewayKeys {
   ByteSize cache_size{64 * 1024 * 1024};
 
   void declare(Fields& fields) {
-    fields.add("cache_size", cache_size, "The memory for cached responses of all routes.");
+    fields.add("cache_size", cache_size,
+               "The memory for cached responses of all routes. The least recently used are evicted. With bodies in "
+               "transit, the cache holds up to twice as much.");
   }
 };
 

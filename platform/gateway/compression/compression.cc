@@ -27,7 +27,9 @@ struct CompressionKeys {
   std::optional<CompressionSettings> compression;
 
   void declare(Fields& fields) {
-    fields.add("compression", compression, "Compresses text responses with zstd, Brotli or gzip.");
+    fields.add("compression", compression,
+               "Compresses text responses with zstd, Brotli or gzip. The `ETag` gets a mark such as `~sk-gzip`, which "
+               "the upstream never sees. Do not compress responses that mix a secret with text from the request.");
   }
 };
 

@@ -97,7 +97,11 @@ struct CorsSettings {
 struct CorsKeys {
   std::optional<CorsSettings> cors;
 
-  void declare(Fields& fields) { fields.add("cors", cors, "Lets pages of other origins call the route."); }
+  void declare(Fields& fields) {
+    fields.add("cors", cors,
+               "Lets pages of other origins call the route. The gateway answers preflights before `auth` and limits. "
+               "Its policy replaces the service's, and covers its own errors.");
+  }
 };
 
 class CorsStage final : public Stage {

@@ -48,8 +48,8 @@ Result<StagePtr> make_address_list_stage(Setup&, const Route& route) {
 }  // namespace
 
 void AddressKeys::declare(Fields& fields) {
-  allowed =
-      read_address_list(fields, "allow_addresses", "Only clients with these addresses or CIDR ranges are admitted.");
+  allowed = read_address_list(fields, "allow_addresses",
+                              "Only clients with these addresses or CIDR ranges are admitted. `::/0` includes IPv4.");
   if (allowed && allowed->empty()) fields.refuse("allow_addresses", "list at least one address or CIDR range");
   if (fields.removes_default("allow_addresses"))
     object_to(fields, "allow_addresses",

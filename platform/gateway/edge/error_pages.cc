@@ -26,7 +26,8 @@ struct GatewayPageKeys {
 
   void declare(Fields& fields) {
     declare_error_pages(fields, pages,
-                        "HTML for browsers in place of the gateway's errors, by status, `4xx` or `5xx`.");
+                        "HTML for browsers in place of the gateway's errors, by status, `4xx` or `5xx`. A page may use "
+                        "`{{status}}` and `{{request_id}}`. Clients that do not ask for HTML get the usual error.");
   }
 };
 

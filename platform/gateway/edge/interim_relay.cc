@@ -10,7 +10,9 @@ struct InterimKeys {
   bool interim_responses = true;
 
   void declare(Fields& fields) {
-    fields.add("interim_responses", interim_responses, "Passes on 1xx responses such as 103 Early Hints.");
+    fields.add("interim_responses", interim_responses,
+               "Passes on 1xx responses such as 103 Early Hints. At most 8 of them, with 32 KiB. Some clients, such as "
+               "Python's `http.client`, take one for the final response.");
   }
 };
 

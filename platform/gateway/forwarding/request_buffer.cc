@@ -20,8 +20,9 @@ struct RequestBufferKeys {
 
   void declare(Fields& fields) {
     fields.add("request_buffer", size,
-               "A body up to this size is read first, and sent with its length. The default is `1MiB` for a `url` "
-               "with HTTP/1.1, and otherwise `0`.");
+               "A body up to this size is read first, and sent with its length. The default is `1MiB` for a `url` with "
+               "HTTP/1.1, and otherwise `0`. A larger body is streamed. Raise it for a server that ignores chunked "
+               "bodies, as Django does.");
   }
 };
 

@@ -30,7 +30,9 @@ struct UpgradeKeys {
 
   void declare(Fields& fields) {
     fields.add("upgrades", protocols,
-               "Protocols besides WebSocket that a client may switch to, such as `SPDY`, or `*`.");
+               "Protocols besides WebSocket that a client may switch to, such as `SPDY`, or `*`. Never `h2c`, `h2`, "
+               "`HTTP` or `TLS`. The request's body may have 1 MiB. The connection is reset after "
+               "`stream_idle_timeout`, and when the gateway stops.");
     for (const std::string& protocol : protocols) {
       if (!is_upgrade_token(protocol)) {
         fields.refuse("upgrades",

@@ -61,8 +61,13 @@ struct HeaderRules {
   std::map<std::string, HeaderTemplate> add;
 
   void declare(Fields& fields) {
-    fields.add("remove", remove, "Headers to remove. A name that ends in `*` is a prefix.");
-    fields.add("set", set, "Headers to replace. Values may use variables such as `{subject}`.");
+    fields.add("remove", remove,
+               "Headers to remove. A name that ends in `*` is a prefix. One as broad as `x-*` spares the gateway's "
+               "forwarding headers.");
+    fields.add("set", set,
+               "Headers to replace. Values may use variables such as `{subject}`. The others are `{client_address}`, "
+               "`{request_id}`, `{host}`, `{scheme}`, `{route}`, `{claim:NAME}` and `{param:NAME}`. The incoming "
+               "header is removed even if the value comes out empty.");
     fields.add("add", add, "Headers to append, keeping existing values.");
   }
 
@@ -99,7 +104,9 @@ struct HeaderRuleKeys {
   std::optional<HeaderRules> response;
 
   void declare(Fields& fields) {
-    fields.add("request_headers", request, "Changes the headers that the upstream receives.");
+    fields.add("request_headers", request,
+               "Changes the headers that the upstream receives. The rules run after `auth`, in the order remove, set, "
+               "add. They cannot touch `Host`, `x-skerry-auth-*`, the ids or framing headers.");
     fields.add("response_headers", response, "Changes the headers that the client receives.");
   }
 };

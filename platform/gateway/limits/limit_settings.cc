@@ -62,7 +62,10 @@ void LimitSettings::declare(Fields& fields) {
   fields.required("requests", rule.requests, "The number of requests allowed.");
   fields.check(check_positive("requests", rule.requests));
   if (rule.kind != LimitKind::kConcurrency) add_period(fields, rule);
-  fields.add("by", by, "`address` (the default), `subject`, `key`, `route`, `header:NAME` or `claim:NAME`.");
+  fields.add("by", by,
+             "`address` (the default), `subject`, `key`, `route`, `header:NAME` or `claim:NAME`. An IPv6 address "
+             "counts by its /64. A request without that value counts by its address. A header such as "
+             "`X-Forwarded-For` counts the address that trusted proxies report.");
   if (fields.add("name", name, "Routes whose limits have the same name and settings share their counters.") &&
       !http::is_valid_field_name(name)) {
     fields.check(fail(invalid_field("name", "use letters, digits, '-', '_' and '.'")));
@@ -71,10 +74,15 @@ void LimitSettings::declare(Fields& fields) {
 }
 
 void LimitKeys::declare(Fields& fields) {
-  add_limits<LimitKind::kRate>(fields, limits, "One rate limit, or a list.");
+  add_limits<LimitKind::kRate>(
+      fields, limits, "One rate limit, or a list. It is a token bucket. A route may have 8 limits of all kinds.");
   add_limits<LimitKind::kQuota>(fields, limits, "One quota, or a list.");
-  add_limits<LimitKind::kConcurrency>(fields, limits, "One limit on requests in flight, or a list.");
-  fields.add("limit_headers", headers, "Which response headers tell a client its allowance.");
+  add_limits<LimitKind::kConcurrency>(
+      fields, limits,
+      "One limit on requests in flight, or a list. A request counts until its response body or WebSocket ends.");
+  fields.add("limit_headers", headers,
+             "Which response headers tell a client its allowance. `standard` is `RateLimit` and `RateLimit-Policy`, "
+             "and `legacy` is `RateLimit-Limit`, `-Remaining` and `-Reset`.");
   if (limits.size() > kMaxLimitsPerRoute) {
     fields.check(fail(Error::invalid_argument("a route may have at most {} limits", kMaxLimitsPerRoute)));
   }
@@ -86,15 +94,21 @@ void LimitKeys::declare(Fields& fields) {
 }
 
 void LimitStoreSettings::declare(Fields& fields) {
-  add_in_range(fields, "max_clients", max_clients, 1, kMaxLimitedClients,
-               "The counters in memory for each kind of limit, at 66 bytes each.");
-  fields.add("redis", redis, "The URL of a Redis through which gateways share their counters.");
+  add_in_range(
+      fields, "max_clients", max_clients, 1, kMaxLimitedClients,
+      "The counters in memory for each kind of limit, at 66 bytes each. With more clients, a new counter replaces one "
+      "that has expired, or else the least used. Counters survive a reload that keeps this key and their rate.");
+  fields.add("redis", redis,
+             "The URL of a Redis through which gateways share their counters. A request costs up to two round trips. "
+             "The keys are hashes and expire, but their number has no limit, so set `maxmemory`.");
   fields.add("password", password, "The password for Redis, if it is not in the URL.");
   fields.add("ca", ca, "The certificate authorities for a `rediss://` URL, instead of the system's.");
   add_positive(fields, "timeout", timeout, "How long Redis may be silent before the local counters decide.");
   add_positive(fields, "lease_time", lease_time,
                "How long the requests of a gateway that died still count as in flight.");
-  if (fields.add("key_prefix", key_prefix, "Separates groups of gateways in one Redis.") && key_prefix.empty()) {
+  if (fields.add("key_prefix", key_prefix,
+                 "Separates groups of gateways in one Redis. In a Redis Cluster, all its keys are in one slot.") &&
+      key_prefix.empty()) {
     fields.check(fail(invalid_field("key_prefix", "must not be empty")));
   }
 }

@@ -31,7 +31,8 @@ struct SheddingSettings : AdaptiveLimitPolicy {
     min_concurrency = std::min(min_concurrency, max_concurrency);
     add_in_range(fields, "min_concurrency", min_concurrency, 1, max_concurrency, "The lowest limit.");
     add_positive(fields, "max_burst", max_burst,
-                 "How many requests above the recent peak may wait. It is also the initial limit.");
+                 "How many requests above the recent peak may wait. It is also the initial limit. Choose what the "
+                 "upstream answers within the target; without it, a sudden burst still queues.");
   }
 };
 
@@ -39,7 +40,9 @@ struct SheddingKeys {
   std::optional<SheddingSettings> load_shedding;
 
   void declare(Fields& fields) {
-    fields.add("load_shedding", load_shedding, "Rejects the requests that an overloaded upstream would only queue.");
+    fields.add("load_shedding", load_shedding,
+               "Rejects the requests that an overloaded upstream would only queue. It does not suit long polling or "
+               "uploads. While one address holds most places, the others may still use half of the limit.");
   }
 };
 

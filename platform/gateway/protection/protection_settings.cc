@@ -65,7 +65,8 @@ void UpstreamSettings::declare(Fields& fields) {
   add_positive(fields, "connect_timeout", connect_timeout,
                "The timeout for connecting to one instance. By default, 2s.");
   add_positive(fields, "idle_timeout", idle_timeout,
-               "How long an unused connection is kept. By default 50s, or less if the server announces a timeout.");
+               "How long an unused connection is kept. By default 50s, or less if the server announces a timeout. Keep "
+               "it below the server's, or a POST can meet a closing connection.");
   add_positive(fields, "max_connections", max_connections,
                "Replaces `max_connections_per_instance` or `max_connections_per_url`.");
   if (fields.add("host", host, "The `Host` that the upstream gets, whatever its routes say.") &&
@@ -74,12 +75,16 @@ void UpstreamSettings::declare(Fields& fields) {
   }
   if (fields.add("preserve_host", preserve_host, "Replaces the `preserve_host` of its routes.") && !host.empty())
     fields.refuse("preserve_host", "set either host or preserve_host");
-  fields.add("health_check", health_check, "Active health checks.");
-  fields.add("outlier_detection", outlier_detection, "Passive health checks. On unless set to false.");
+  fields.add("health_check", health_check,
+             "Active health checks. A new instance counts as healthy. A check that all instances fail is ignored.");
+  fields.add("outlier_detection", outlier_detection,
+             "Passive health checks. Failures that one client causes eject an instance only for that client. On unless "
+             "set to false.");
   add_in_range(fields, "panic_threshold", panic_threshold, 0, 100,
                "If a smaller percentage of instances is healthy, the checks are ignored.");
   add_positive(fields, "max_dns_addresses", max_dns_addresses,
-               "The most addresses of the URL's host that get requests.");
+               "The most addresses of the URL's host that get requests. The host is looked up every 5 s, and its last "
+               "addresses are kept while that fails.");
   fields.add("retry_budget", retry_budget, "Limits the retries of all routes to this upstream.");
 }
 
@@ -123,12 +128,17 @@ void RetrySettings::declare(Fields& fields) {
   add_statuses(fields, statuses, "The statuses to retry, besides broken connections and first-byte timeouts.");
   add_positive(fields, "backoff", backoff,
                "The first delay after such a status. It doubles up to tenfold, with jitter.");
-  fields.add_size("max_body_bytes", max_body_bytes, "The largest body that is kept in memory for a retry.");
+  fields.add_size("max_body_bytes", max_body_bytes,
+                  "The largest body that is kept in memory for a retry. It needs a `Content-Length`.");
 }
 
 void TimeoutSettings::declare(Fields& fields) {
-  add_positive(fields, "first_byte", first_byte, "How long one attempt waits for the response to start.");
-  add_positive(fields, "idle", idle, "How long a response body, a gRPC stream or a WebSocket may be silent.");
+  add_positive(fields, "first_byte", first_byte,
+               "How long one attempt waits for the response to start. Set it below your clients' timeouts, because a "
+               "request that they abandon counts against no instance.");
+  add_positive(fields, "idle", idle,
+               "How long a response body, a gRPC stream or a WebSocket may be silent. The default is "
+               "`stream_idle_timeout`, and none for gRPC.");
 }
 
 void BreakerSettings::declare(Fields& fields) {
@@ -143,9 +153,13 @@ void BreakerSettings::declare(Fields& fields) {
 }
 
 void ProtectionKeys::declare(Fields& fields) {
-  fields.add("retry", retry, "Which requests are sent again. On unless set to false.");
+  fields.add("retry", retry,
+             "Which requests are sent again. One that no instance has seen is always tried up to three times. A retry "
+             "prefers another instance. On unless set to false.");
   fields.add("timeouts", timeouts, "Upstream timeouts, besides `deadline`.");
-  fields.add("circuit_breaker", circuit_breaker, "Stops sending this route's requests where most of them fail.");
+  fields.add("circuit_breaker", circuit_breaker,
+             "Stops sending this route's requests where most of them fail. A body that breaks off counts as a failure. "
+             "If one client address has caused six of the last eight, only that address is rejected.");
 }
 
 }  // namespace skerry::platform::gateway

@@ -38,7 +38,9 @@ struct FaultKeys {
   std::vector<FaultSettings> faults;
 
   void declare(Fields& fields) {
-    fields.add("fault", faults, "Delays and errors to inject. Each entry is drawn separately.");
+    fields.add("fault", faults,
+               "Delays and errors to inject. Each entry is drawn separately. They apply after `auth` and limits, and "
+               "affect neither `deadline` nor retries and breakers.");
   }
 };
 

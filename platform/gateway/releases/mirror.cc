@@ -42,7 +42,9 @@ struct MirrorKeys {
   std::optional<MirrorSettings> mirror;
 
   void declare(Fields& fields) {
-    fields.add("mirror", mirror, "Copies requests to another upstream and ignores its responses.");
+    fields.add("mirror", mirror,
+               "Copies requests to another upstream and ignores its responses. Copies include credentials and writes. "
+               "WebSockets are not copied.");
   }
 };
 

@@ -47,7 +47,9 @@ struct SplitKeys {
   std::vector<SplitTargetSettings> targets;
 
   void declare(Fields& fields) {
-    fields.add("split", targets, "Other upstreams that take a part of the route's traffic.");
+    fields.add("split", targets,
+               "Other upstreams that take a part of the route's traffic. A failing target keeps its share. "
+               "`gateway_split_requests_total` counts the outcomes.");
   }
 };
 

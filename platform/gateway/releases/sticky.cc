@@ -43,8 +43,9 @@ struct StickyKeys {
 
   void declare(Fields& fields) {
     fields.add("sticky", sticky,
-               "Keeps a caller on one side of `split`, and on one instance: `subject`, `address`, "
-               "`header:NAME` or `cookie:NAME`.");
+               "Keeps a caller on one side of `split`, and on one instance: `subject`, `address`, `header:NAME` or "
+               "`cookie:NAME`. All gateways choose alike, by a hash. A missing cookie is set for 30 days; when the "
+               "application sets it, the gateway adds `NAME.sticky`. A caller moves while its instance is unhealthy.");
   }
 };
 

@@ -26,8 +26,11 @@ struct RegistryConfigKeys {
   std::optional<RegistryConfigSettings> registry_config;
 
   void declare(Fields& fields) {
-    fields.add("registry_config", registry_config,
-               "Follows a document in the registry, whose keys replace the file's.");
+    fields.add(
+        "registry_config", registry_config,
+        "Follows a document in the registry, whose keys replace the file's. Whoever can write it controls all traffic. "
+        "The gateway is ready once it has applied the document or found none. It keeps the document during an outage, "
+        "and if the registry loses its data. With `platform.config`, the document is in that centre.");
   }
 };
 

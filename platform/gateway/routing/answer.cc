@@ -57,7 +57,8 @@ struct AnswerKeys {
     fields.add("respond", respond, "Sends a fixed response instead of forwarding.");
     fields.add("publish", publish, "Publishes CloudEvents instead of forwarding. A string is short for `topic`.");
     fields.add("files", files,
-               "Serves the files of a folder. With a `service` or a `url`, that gets all other requests.");
+               "Serves the files of a folder. With a `service` or a `url`, that gets all other requests. Names that "
+               "begin with a dot are not served, except `.well-known`.");
   }
 };
 

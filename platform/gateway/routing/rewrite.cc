@@ -31,9 +31,12 @@ struct RewriteSettings {
   bool map_location = true;
 
   void declare(Fields& fields) {
-    fields.add("prefix", prefix, "Replaces the matched prefix; `/` strips it. `Location` headers are mapped back.");
+    fields.add("prefix", prefix,
+               "Replaces the matched prefix; `/` strips it. `Location` headers are mapped back. One that already "
+               "begins with a stripped prefix is left alone.");
     fields.add("path", path,
-               "Replaces the whole path. May have a query, and use path parameters, `{rest}`, `{path}` and `{host}`.");
+               "Replaces the whole path. May have a query, and use path parameters, `{rest}`, `{path}` and `{host}`. "
+               "The request's query is appended, and gets 400 if it repeats one of these parameters.");
     fields.add("mount", mount, "With `prefix`: also sends `X-Forwarded-Prefix`, and maps the paths of cookies back.");
     fields.add("map_location", map_location,
                "With `prefix`: `false` if the upstream's redirects have the client's paths.");
@@ -56,7 +59,11 @@ struct RewriteSettings {
 struct RewriteKeys {
   std::optional<RewriteSettings> rewrite;
 
-  void declare(Fields& fields) { fields.add("rewrite", rewrite, "Changes the path that the upstream sees."); }
+  void declare(Fields& fields) {
+    fields.add(
+        "rewrite", rewrite,
+        "Changes the path that the upstream sees. The request is not routed again, but admin paths stay closed.");
+  }
 };
 
 Result<> replace_target(RequestContext& context, std::string target, bool names_events) {

@@ -127,15 +127,22 @@ void Route::declare(Fields& fields) {
   add_condition(
       fields, "path_prefix", path_prefix,
       "Matches this literal path and everything below it. Without it and `path`, the service's REST paths are used.");
-  add_condition(
-      fields, "path", path,
-      "Matches a whole path. `{name}` and `*` match one segment; a final `{name...}` or `**` matches the rest.");
+  add_condition(fields, "path", path,
+                "Matches a whole path. `{name}` and `*` match one segment; a final `{name...}` or `**` matches the "
+                "rest. The last may be `{name}:verb`. Write a literal `*`, brace or space percent-encoded.");
   fields.add("match_slash", match_slash, "With `path`: tells `/a` from `/a/`, which otherwise match alike.");
-  add_condition(fields, "path_regex", path_regex,
-                "With `path_prefix`: an RE2 expression that the whole path must match. Its groups are parameters.");
-  add_condition(fields, "methods", methods, "The allowed methods; `GET` implies `HEAD`. Defaults to all.");
+  add_condition(
+      fields, "path_regex", path_regex,
+      "With `path_prefix`: an RE2 expression that the whole path must match. Its groups are parameters. It sees the "
+      "decoded bytes, except `%2F`, `%5C`, `%3B` and `%25`, and may ignore a final slash. A longer prefix wins over "
+      "it. One that never matches draws no warning, so try it with `skerry gateway explain`.");
+  add_condition(
+      fields, "methods", methods,
+      "The allowed methods; `GET` implies `HEAD`. Defaults to all. Other methods get 405, not a shorter prefix's "
+      "route. A CORS preflight is routed by the method that it announces. CONNECT and TRACE are never routed.");
   add_condition(fields, "match_headers", match_headers,
-                "Headers that the request must have. A final `*` matches any rest of a value.");
+                "Headers that the request must have. A final `*` matches any rest of a value. A CORS preflight has "
+                "none, so it needs a route without them.");
   add_condition(fields, "match_query", match_query,
                 "Query parameters that the request must have, matched like headers.");
   add_condition(fields, "match_headers_regex", match_headers_regex,

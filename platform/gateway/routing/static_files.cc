@@ -157,7 +157,9 @@ void StaticFileSettings::declare(Fields& fields) {
   fields.add("fallback", fallback, "The file in `root` for pages that do not exist, such as `index.html`.");
   fields.add("cache_control", cache_control, "The `Cache-Control` of files. HTML always has `no-cache`.");
   fields.add("extensions", extensions, "Endings to try for a missing file: with `[html]`, `/about` is `about.html`.");
-  fields.add("precompressed", precompressed, "Serves `NAME.br`, `.zst` or `.gz` to clients that accept it.");
+  fields.add(
+      "precompressed", precompressed,
+      "Serves `NAME.br`, `.zst` or `.gz` to clients that accept it. A copy that is older than its file is ignored.");
   fields.add("follow_links", follow_links, "Also follows symbolic links that leave `root`.");
 }
 

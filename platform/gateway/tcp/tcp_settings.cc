@@ -25,7 +25,9 @@ void TcpRouteSettings::declare(Fields& fields) {
   fields.add("name", name, "A unique name for metrics and logs. Defaults to the listener and the first host.");
   fields.add("listener", listener, "A listener with `tcp: true`, or one that serves HTTPS.");
   if (fields.add("hosts", hosts,
-                 "The names that TLS clients ask for, such as `*.db.example`. Defaults to all others.") &&
+                 "The names that TLS clients ask for, such as `*.db.example`. Defaults to all others. An exact name "
+                 "comes before a wildcard, and a TCP route before an HTTP route of the same name. On a listener with "
+                 "such routes, a client that waits for the server to speak is delayed by `header_timeout`.") &&
       hosts.empty()) {
     fields.refuse("hosts", "name at least one host, or remove the key");
   }
@@ -58,7 +60,10 @@ Result<> TcpRouteSettings::validate() const {
 }
 
 void TcpKeys::declare(Fields& fields) {
-  fields.add("tcp_routes", routes, "Routes for whole connections: plain TCP, and TLS that the upstream terminates.");
+  fields.add("tcp_routes", routes,
+             "Routes for whole connections: plain TCP, and TLS that the upstream terminates. They have no `auth`, "
+             "access log or `defaults`. Open connections keep their route through a reload. If a server does not "
+             "accept a connection, up to two others are tried.");
   if (routes.size() > kMaxRoutes) fields.refuse("tcp_routes", fmt::format("at most {} are allowed", kMaxRoutes));
 }
 

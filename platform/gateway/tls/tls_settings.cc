@@ -38,7 +38,9 @@ void HandshakeSettings::declare(Fields& fields) {
   if (fields.add("key", first.key, "The certificate's private key.") != has_cert)
     fields.refuse(has_cert ? "cert" : "key", "set both cert and key");
   fields.add("certificates", certificates, "Further certificates, chosen by the name that the client asks for (SNI).");
-  if (fields.add("client_ca", client_ca, "If set, clients must present a certificate signed by these CAs.") &&
+  if (fields.add("client_ca", client_ca,
+                 "If set, clients must present a certificate signed by these CAs. It is checked when a connection "
+                 "opens; to shut out open ones too, use a new file name.") &&
       client_ca.value.empty()) {
     object_to(fields, "client_ca", "client_ca is empty, so clients need no certificate; give it a value or remove it");
   }
@@ -66,8 +68,13 @@ void TlsHostSettings::declare(Fields& fields) {
 
 void TlsSettings::declare(Fields& fields) {
   fields.include(handshake);
-  fields.add("hosts", hosts, "Settings for some host names. An entry inherits what it does not set.");
-  fields.add("acme", acme, "Gets and renews certificates, by default from Let's Encrypt.");
+  fields.add(
+      "hosts", hosts,
+      "Settings for some host names. An entry inherits what it does not set. It inherits the stricter of the section "
+      "and a wildcard entry. A request whose host has other rules than its connection gets 421, or 403 without TLS.");
+  fields.add("acme", acme,
+             "Gets and renews certificates, by default from Let's Encrypt. A certificate is renewed when a third of "
+             "its lifetime is left. A name without a valid one gets `cert`.");
   if (!fields.lookup("cert").is_set() && !fields.lookup("certificates").is_set() && hosts.empty() && !acme)
     fields.refuse("cert", "set cert and key, or acme");
   for (const TlsHostSettings& host : hosts) {

@@ -78,7 +78,8 @@ bool names_the_client(std::string_view header) { return header == "x-forwarded-f
 void declare_trust(Fields& fields, GatewayOptions& options) {
   std::vector<std::string> proxies;
   if (fields.add("trusted_proxies", proxies,
-                 "Addresses and CIDR ranges of the load balancers in front of the gateway.")) {
+                 "Addresses and CIDR ranges of the load balancers in front of the gateway. With these, upstreams get "
+                 "`X-Real-IP`: the rightmost address in `X-Forwarded-For` that is not listed here.")) {
     if (Result<TrustedProxies> parsed = TrustedProxies::parse(proxies)) {
       options.trusted_proxies = *std::move(parsed);
     } else {
@@ -100,7 +101,9 @@ void declare_trust(Fields& fields, GatewayOptions& options) {
 constexpr std::int64_t kMaxHeaderSettingBytes = 128 * 1024;
 
 void declare_listener_limits(Fields& fields, http::ServerOptions& server) {
-  add_positive(fields, "max_connections", server.max_connections, "The most open connections from clients.");
+  add_positive(fields, "max_connections", server.max_connections,
+               "The most open connections from clients. Each listener counts its own, and closes further ones at once. "
+               "`http_server_limits_total` counts how often this and the following limits are reached.");
   add_positive(fields, "max_concurrent_streams", server.http2.max_concurrent_streams,
                "The most requests at once on one HTTP/2 connection.");
   add_bytes(fields, "max_header_bytes", server.http1.max_head_bytes, kMaxHeaderSettingBytes,
@@ -129,7 +132,8 @@ void declare_upstream_limits(Fields& fields, ForwarderLimits& limits) {
   add_positive(fields, "max_connections_per_url", limits.max_connections_per_url,
                "The most connections from each worker to one address of a `url`.");
   add_positive(fields, "max_waiting_requests", limits.max_waiting_requests,
-               "The most requests that wait for one of those connections, per worker and instance.");
+               "The most requests that wait for one of those connections, per worker and instance. Further ones get "
+               "503. Over HTTP/1.1, each open event stream takes a connection.");
   add_bytes(fields, "max_response_header_bytes", limits.max_response_header_bytes, kMaxHeaderSettingBytes,
             "The maximum size of an upstream's status line and headers. HTTP/2 allows twice as much.");
 }
@@ -139,14 +143,20 @@ void declare_upstream_limits(Fields& fields, ForwarderLimits& limits) {
 void GatewayOptions::declare(Fields& fields) {
   // Unlike other keys, this one causes no warning without a value: a gateway without routes leaves nothing open.
   const SettingValue list = fields.custom<std::vector<Route>>(
-      "routes", "The routes. The most specific one that matches a request handles it.");
+      "routes",
+      "The routes. The most specific one that matches a request handles it. An exact host comes before a wildcard, and "
+      "that before no host. From left to right, a literal segment comes before a variable, and that before the end of "
+      "a prefix. At the same path, `path` comes before `path_prefix`, an expression before none, and more conditions "
+      "before fewer. The order in the file breaks a tie.");
   if (list.is_set()) read_setting(list, routes);
   std::set<std::string> advertised;
   for (std::size_t i = 0; i < routes.size(); ++i) {
     if (!routes[i].pattern().empty() || advertised.insert(routes[i].service + routes[i].conditions()).second) continue;
     fields.warn(fmt::format("routes[{}] is shadowed by an earlier route to the same service; remove one", i));
   }
-  fields.custom("defaults", "Route keys for every route that does not set them. A route opts out with `null`.");
+  fields.custom("defaults",
+                "Route keys for every route that does not set them. A route opts out with `null`. A route's own value "
+                "replaces the default as a whole. Routes inherit nothing from each other.");
   if (SettingShape* shape = fields.described()) shape->name = "route";
   fields.add_size("max_body_bytes", server.max_body_bytes,
                   "The maximum size of a request body, or of each message in a gRPC call.");
@@ -158,7 +168,8 @@ void GatewayOptions::declare(Fields& fields) {
       "routes, and those with the same access as a route for `/` that guards it.");
   declare_trust(fields, *this);
   server.idle_timeout = *fields.duration_or("idle_timeout", "idle_timeout_ms", server.idle_timeout,
-                                            "How long a client's connection stays open without a request.");
+                                            "How long a client's connection stays open without a request. Set it above "
+                                            "a load balancer's keep-alive timeout.");
   limits.max_response_silence =
       *fields.duration_or("stream_idle_timeout", "stream_idle_timeout_ms", limits.max_response_silence,
                           "How long a WebSocket or a response body may be silent.");

@@ -87,7 +87,10 @@ Result<StagePtr> make_listener_filter_stage(Setup& setup, const Route& route) {
 }  // namespace
 
 void RouteListenerKeys::declare(Fields& fields) {
-  if (fields.add("listeners", names, "Only these listeners serve the route. The first is `main`.") && names->empty())
+  if (fields.add("listeners", names,
+                 "Only these listeners serve the route. The first is `main`. On others, its requests go to the next "
+                 "route, or get 404 if that could have the same server or both serve files.") &&
+      names->empty())
     fields.refuse("listeners", "name at least one listener");
   if (fields.removes_default("listeners"))
     object_to(fields, "listeners", "listeners has no value, which opens the route on all of them; list them");
@@ -98,7 +101,9 @@ bool is_served_on(const Route& route, std::string_view listener) {
 }
 
 void ListenerSettings::declare(Fields& fields) {
-  fields.required("address", address, "Such as `0.0.0.0:80` or `[::]:80`.");
+  fields.required(
+      "address", address,
+      "Such as `0.0.0.0:80` or `[::]:80`. The latter also takes IPv4, unless another listener has that port.");
   fields.add("tls", tls, "Serves HTTPS, with the settings of the main listener.");
   fields.add("tcp", tcp, "Serves `tcp_routes` instead of HTTP.");
   fields.add("redirect_to_https", redirect_to_https,
@@ -118,7 +123,9 @@ Result<> ListenerSettings::validate() const {
 }
 
 void ProxyProtocolSettings::declare(Fields& fields) {
-  fields.required("from", from, "The load balancers' addresses or CIDR ranges. They must send the header.");
+  fields.required("from", from,
+                  "The load balancers' addresses or CIDR ranges. They must send the header. Without it, the connection "
+                  "is closed and counts in `proxy_protocol_errors_total`. Extensions of up to 4 KiB are skipped.");
 }
 
 Result<> ProxyProtocolSettings::validate() const {

@@ -20,7 +20,11 @@ constexpr std::string_view kWebTextType = "application/grpc-web-text";
 struct GrpcWebKeys {
   bool is_on = false;
 
-  void declare(Fields& fields) { fields.add("grpc_web", is_on, "Converts gRPC-Web calls for any gRPC server."); }
+  void declare(Fields& fields) {
+    fields.add("grpc_web", is_on,
+               "Converts gRPC-Web calls for any gRPC server. Unary calls and server streams work, and `cors` then "
+               "covers the headers of gRPC-Web.");
+  }
 };
 
 /// What follows `base` in a content type, such as "+proto". Nullopt for another type.

@@ -24,7 +24,8 @@ struct TranscodingSettings {
   std::map<std::string, Secret> reflection_headers;
 
   void declare(Fields& fields) {
-    fields.add("refresh_interval", refresh_interval, "How long a schema is used before it is read again.");
+    fields.add("refresh_interval", refresh_interval,
+               "How long a schema is used before it is read again. If that fails, the last one is kept.");
     fields.add("reflection_headers", reflection_headers, "Metadata for reflection calls, such as credentials.");
   }
   Result<> validate() const {
@@ -41,7 +42,10 @@ struct TranscodingSettings {
 struct TranscodingKeys {
   std::optional<TranscodingSettings> json_to_grpc;
   void declare(Fields& fields) {
-    fields.add("json_to_grpc", json_to_grpc, "Converts JSON requests for a gRPC service that has server reflection.");
+    fields.add("json_to_grpc", json_to_grpc,
+               "Converts JSON requests for a gRPC service that has server reflection. It serves `/SERVICE/METHOD` and "
+               "`google.api.http` paths. Headers become metadata, and a stream a JSON array. A message may have 4 MiB. "
+               "A converted call counts as a POST for `retry`.");
   }
 };
 
