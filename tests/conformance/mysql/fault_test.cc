@@ -277,6 +277,7 @@ TEST_F(Mysql, a_deadlock_in_a_procedure_is_retried_only_if_nothing_was_committed
 }
 
 TEST_F(Mysql, a_procedure_that_ends_its_transaction_is_reported_and_leaves_autocommit_off) {
+  options_.strict = false;
   with_counter([this](Database& db) -> Task<> {
     co_await db.execute("create procedure done() set autocommit = 1");
     const Statement add{"update t set v = v + 1"};

@@ -601,7 +601,8 @@ TEST_F(Postgres, a_timestamp_column_in_a_local_session_is_reported_once) {
     void write(std::string_view line) override { count += line.contains("Asia/Kolkata") ? 1 : 0; }
     std::atomic<int>& count;
   };
-  Database& db = open({.url = url_ + "?options=-ctimezone%3DAsia/Kolkata", .postgres = {.max_connections = 1}});
+  Database& db =
+      open({.url = url_ + "?options=-ctimezone%3DAsia/Kolkata", .postgres = {.max_connections = 1, .time_zone = ""}});
   std::atomic<int> warnings = 0;
   telemetry::TelemetryOptions logged;
   logged.log.sink = std::make_unique<Warnings>(warnings);

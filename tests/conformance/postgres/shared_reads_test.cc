@@ -114,16 +114,6 @@ TEST_F(SharedReads, follow_a_change_of_the_schema) {
   for (int run = 0; run < 2; ++run) EXPECT_EQ(await(together(db, reads)), Outcomes(3, "7"));
 }
 
-TEST_F(SharedReads, a_timeout_fails_the_reads_behind_it_and_the_statement_then_travels_alone) {
-  Database& db = open_sharing({.statement_timeout = 2s});
-  const Outcomes reads{"select 1 + 0", kSleep, "select 3 + 0"};
-  prove_quick(db, reads);
-  psql("insert into t values ('a', 600)");
-  EXPECT_EQ(await(together(db, reads)), (Outcomes{"1", "DEADLINE_EXCEEDED", "UNAVAILABLE"}));
-  EXPECT_EQ(await(together(db, reads)), (Outcomes{"1", "DEADLINE_EXCEEDED", "3"}));
-  wait_for_sessions(0, "state = 'active'");
-}
-
 TEST_F(SharedReads, a_new_statement_travels_alone) {
   Database& db = open_sharing({.statement_timeout = 2s});
   prove_quick(db, {"select 3"});

@@ -11,6 +11,7 @@ import zoneinfo
 from drivers_test import MysqlServer, field, running, setUpModule  # noqa: F401
 
 ADOPTED = "time-zone=server&collation=server&zero-dates=null"
+IN_UTC = "time-zone=UTC"
 ZERO = "0000-00-00 00:00:00"
 
 
@@ -69,7 +70,8 @@ class OnMysql(unittest.TestCase):
         valid = "select group_concat(who order by who) from visits where expires > "
         self.assertEqual(self.skerry(valid + "now()"), "2")
         self.assertEqual(self.skerry(valid + ":a", a=now), "2")
-        self.assertEqual(self.skerry(valid + "now()", parameters=""), "1,2")
+        self.assertEqual(self.skerry(valid + "now()", parameters=IN_UTC), "1,2")
+        self.assertIn("add time-zone=server", self.skerry(valid + "now()", parameters=""))
         self.assertEqual(self.skerry("select expires from visits where who = 1"),
                          f"{now - hour:%Y-%m-%d %H:%M:%S}.000000Z")
 
@@ -80,7 +82,7 @@ class OnMysql(unittest.TestCase):
         self.pymysql("insert into people values (1, 'Ann')")
         count = "select concat(count(*)) from people where concat(name, cast(id as char)) like '%ann%'"
         self.assertEqual(self.pymysql(count), "1")
-        for parameters, found in ((ADOPTED, "1"), ("collation=utf8mb4_general_ci", "1"), ("", "0")):
+        for parameters, found in ((ADOPTED, "1"), (f"{IN_UTC}&collation=utf8mb4_general_ci", "1"), (IN_UTC, "0")):
             self.assertEqual(self.skerry(count, parameters), found, parameters)
 
     def test_a_zero_date_is_empty(self):
@@ -88,9 +90,9 @@ class OnMysql(unittest.TestCase):
         self.pymysql(f"create table bills (id int, paid datetime not null default '{ZERO}', due date)")
         self.pymysql("insert into bills (id, due) values (1, '0000-00-00')")
         self.assertEqual(self.skerry("!insert into bills (id) values (2)"), "1")
-        self.assertIn("Invalid default", self.skerry("!alter table bills add note text", parameters=""))
+        self.assertIn("Invalid default", self.skerry("!alter table bills add note text", IN_UTC))
         self.assertEqual(self.skerry("!alter table bills add note text"), "0")
-        self.assertEqual(self.skerry("!alter table bills add remark text", "sql-mode=server"), "0")
+        self.assertEqual(self.skerry("!alter table bills add remark text", f"{IN_UTC}&sql-mode=server"), "0")
         self.assertEqual(self.pymysql("select paid from bills where id = 2"), ZERO)
         self.assertEqual(self.skerry(f"select concat(count(*)) from bills where paid = '{ZERO}'"), "2")
         for column in ("paid", "due"):
