@@ -282,5 +282,17 @@ class InAProject(unittest.TestCase):
         self.assertEqual(request(self.api, "GET", "/config").json, {"limit": 3, "mode": "b"})
 
 
+class Guide(unittest.TestCase):
+    def test_the_sample_publishes_receives_and_calls(self) -> None:
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        page = (running.ROOT / "docs/build/sidecar.md").read_text()
+        (folder / "skerry.yaml").write_text(re.findall(r"(?s)```yaml\n(.*?)```", page)[0])
+        (folder / "notes.py").symlink_to(running.ROOT / "tests/e2e/sidecar/notes.py")
+        dev = self.enterContext(running.Running(folder / "skerry.yaml", running.EndToEnd.binaries))
+        self.assertEqual(dev.request("POST", "/notes", "Ada").status, 204)
+        dev.process.wait_for("notes-1 +note.added hello Ada")
+        self.assertEqual(dev.request("POST", "/events", "Eve").status, 404)
+
+
 if __name__ == "__main__":
     running.main()
