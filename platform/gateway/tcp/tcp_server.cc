@@ -11,6 +11,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/net/internal/descriptors.h"
 #include "skerry/net/proxy_protocol.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
@@ -76,6 +77,7 @@ Task<std::string> read_server_name(TcpClient* client) {
 
 TcpServer::TcpServer(CurrentRoutes routes, const GatewayOptions& options, telemetry::Metrics& metrics)
     : routes_(std::move(routes)), options_(options.server), metrics_(metrics) {
+  options_.max_connections = net::internal::affordable_connections(options_.max_connections);
   open_.try_emplace(std::string(kMainListener));
   for (const auto& [name, listener] : options.settings.get<ListenerKeys>().listeners) open_.try_emplace(name);
 }
@@ -135,7 +137,8 @@ Task<> TcpServer::serve(std::string listener, Task<TcpClient> arrival, std::shar
   const CountedConnection counted(open_.at(listener));
   if (counted.exceeds(options_.max_connections)) {
     count(kNoTcpRoute, "too_many",
-          "too many TCP connections are open; raise gateway.max_connections if this is normal");
+          "too many TCP connections are open; if this is normal, raise gateway.max_connections or the limit on open "
+          "files");
     co_return;
   }
   if (!route) route = co_await choose_route(&client, std::move(listener));

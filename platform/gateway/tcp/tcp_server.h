@@ -51,7 +51,7 @@ class TcpServer : public std::enable_shared_from_this<TcpServer> {
   void count(std::string_view route, std::string_view outcome, std::string_view problem = {});
 
   const CurrentRoutes routes_;
-  const http::ServerOptions options_;
+  http::ServerOptions options_;
   telemetry::Metrics& metrics_;
   /// By listener. The keys never change.
   std::map<std::string, std::atomic<std::size_t>, std::less<>> open_;
