@@ -30,7 +30,8 @@ enum class Mode : std::uint8_t {
 /// varies by up to 20% either way, so that sagas do not all retry at once. A skerry::RetryPolicy converts to this type
 /// implicitly.
 struct Retry {
-  /// Applies to the step's run. Compensations are retried until they succeed.
+  /// Applies to the step's run. Compensations are retried until they succeed. A call that a crash or a stop has cut off
+  /// is repeated without using up an attempt. With 1, the step runs at most once: such a call counts as failed.
   int max_attempts = 5;
   std::chrono::milliseconds first_delay{200};
   std::chrono::milliseconds max_delay{30'000};

@@ -270,7 +270,11 @@ bool Machine::lose_calls(bool interrupted) {
     if (!is_call_under_way(plan_.steps[step], s)) continue;
     s.dispatched = false;
     s.uncertain = s.uncertain || s.state == StepState::kRunning;
-    if (interrupted) count_interruption(step);
+    if (s.state == StepState::kRunning && plan_.steps[step].retry.max_attempts == 1) {
+      failed(step, "the process stopped during this call, and the step has one attempt");
+    } else if (interrupted) {
+      count_interruption(step);
+    }
     changed = true;
   }
   return changed;

@@ -13,7 +13,8 @@
 //     that may have taken effect: those that succeeded or ended without a reply.
 //  3. A success that is first reported after its step was compensated triggers another round of compensation.
 //  4. A command is emitted as an effect in the transaction that starts its attempt. A call is emitted in the next
-//     transaction whose owner may run calls. A claim re-emits the calls that the previous owner may have started.
+//     transaction whose owner may run calls. A claim re-emits the calls that the previous owner may have started,
+//     except those of a step with one attempt, which fails instead.
 //  5. An event that no step is waiting for changes nothing.
 //  6. A command does not time out while it or its reply cannot travel (Transit), unless the saga's cancellation waits
 //     for it.

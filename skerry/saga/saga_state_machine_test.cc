@@ -347,6 +347,22 @@ TEST(SagaCalls, are_redispatched_after_owner_loss_and_may_have_taken_effect) {
   EXPECT_EQ(saga.claim(), Effects{"compensate reserve 1"});
 }
 
+TEST(SagaCalls, of_a_step_with_one_attempt_are_never_repeated) {
+  for (const EventKind loss : {EventKind::kClaim, EventKind::kTakeOver}) {
+    for (const WhenExhausted then : {WhenExhausted::kCompensate, WhenExhausted::kStick}) {
+      Plan plan = shop_plan(call_step);
+      plan.steps[0].retry.max_attempts = 1;
+      plan.steps[0].when_exhausted = then;
+      Driven saga(plan);
+      EXPECT_EQ(saga.start(), Effects{"run reserve"});
+      const bool sticks = then == WhenExhausted::kStick;
+      EXPECT_EQ(saga.feed({loss}), sticks ? Effects{} : Effects{"compensate reserve 1"});
+      EXPECT_EQ(saga.progress().state, sticks ? State::kStuck : State::kCompensating);
+      EXPECT_EQ(saga.feed({loss}), sticks ? Effects{} : Effects{"compensate reserve 1"});
+    }
+  }
+}
+
 TEST(SagaCalls, are_deferred_to_next_turn_that_allows_calls) {
   Plan plan = shop_plan();
   plan.steps[1] = call_step("charge", 1);
