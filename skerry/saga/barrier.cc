@@ -6,7 +6,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/utf8.h"
 #include "skerry/durable/internal/alarm.h"
-#include "skerry/durable/internal/rows.h"
+#include "skerry/durable/internal/retention.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/upsert.h"
 
@@ -14,6 +14,7 @@ namespace skerry::saga {
 namespace {
 
 constexpr std::chrono::seconds kBarrierPruneInterval{600};
+constexpr durable::OldRows kBarrierRows{"skerry_saga_barrier", "run", "changed_ms"};
 
 struct Remembered {
   std::string state;
@@ -96,13 +97,14 @@ Task<> Barrier::remember(sql::Transaction& tx, Key key, Reply reply) {
 }
 
 Task<std::int64_t> Barrier::prune(std::chrono::system_clock::time_point horizon) {
-  return durable::delete_oldest(database_, {"skerry_saga_barrier", "run", "changed_ms"}, to_ms(horizon),
-                                kMaxPrunedKeys);
+  return durable::delete_oldest(database_, kBarrierRows, to_ms(horizon), kMaxPrunedKeys);
 }
 
 Task<> Barrier::keep_pruned(std::chrono::milliseconds retention) {
+  durable::Retention expiry(database_, kBarrierRows, retention);
   co_await durable::keep_pruning(kBarrierPruneInterval, "cannot remove old saga steps", [&]() -> Task<bool> {
-    co_return co_await prune(system_now() - retention) == kMaxPrunedKeys;
+    const std::int64_t before_ms = co_await expiry.horizon(to_ms(system_now()));
+    co_return co_await durable::delete_oldest(database_, kBarrierRows, before_ms, kMaxPrunedKeys) == kMaxPrunedKeys;
   });
 }
 

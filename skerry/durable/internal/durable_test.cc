@@ -8,6 +8,8 @@
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/durable/internal/alarm.h"
 #include "skerry/durable/internal/housekeeping.h"
+#include "skerry/durable/internal/retention.h"
+#include "skerry/durable/internal/shard_leases.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/testing/test_databases.h"
 #include "skerry/testing/eventually.h"
@@ -115,6 +117,33 @@ TEST_F(Durable, pruning_goes_on_while_its_batches_are_full) {
     int batches = 0;
     co_await race(keep_pruning(1h, "cannot prune", [&]() -> Task<bool> { co_return ++batches < 3; }),
                   eventually([&] { return batches == 3; }));
+  });
+}
+
+TEST_F(Durable, a_start_with_a_clock_that_is_ahead_expires_no_row) {
+  run([](sql::Database& db) -> Task<> {
+    co_await db.execute("insert into chores values (1, '', 5000)");
+    Retention ahead(db, {"chores", "id", "due"}, 1h);
+    EXPECT_LT(co_await ahead.horizon(86'400'000), 5'000);
+    co_await db.execute("insert into chores values (2, '', 86400000)");
+    Retention right(db, {"chores", "id", "due"}, 1h);
+    EXPECT_EQ(co_await right.horizon(86'400'000), 82'800'000);
+  });
+}
+
+TEST_F(Durable, a_lease_from_before_the_clock_was_set_back_ends_after_its_usual_time) {
+  run([](sql::Database& db) -> Task<> {
+    co_await sql::create_test_tables(db,
+                                     "create table skerry_outbox_lease (shard integer primary key, owner {name}, "
+                                     "expires_at {int64} not null, wanted integer not null) {strict}");
+    const std::int64_t now = co_await sql::internal::DatabaseClock::read(db);
+    const Shards shards = all_shards(db.engine());
+    for (int shard = 0; std::cmp_less(shard, shards.count()); ++shard)
+      co_await db.execute("insert into skerry_outbox_lease values (?, 'crashed', ?, 1)", shard, now + 7'200'000);
+    ShardLeases leases(db, "restarted", 50ms);
+    const LeaseView first = co_await leases.acquire(shards);
+    EXPECT_TRUE(first.own.none());
+    co_await eventually([&]() -> Task<bool> { co_return (co_await leases.acquire(shards)).own == shards; });
   });
 }
 

@@ -35,7 +35,8 @@ Result<LeaseView> ShardLeases::view_of(std::vector<sql::Row> rows) const {
     const Lease lease = judge_lease(row.owner.value_or(""), row.expires_at, owner_, now);
     view.own.set(row.shard, lease == Lease::kOwn);
     view.wanted.set(row.shard, lease == Lease::kOwn && row.wanted != 0);
-    if (lease == Lease::kTaken) view.left.at(row.shard) = std::chrono::milliseconds(row.expires_at - now);
+    if (lease == Lease::kTaken && row.expires_at <= latest_end(now))
+      view.left.at(row.shard) = std::chrono::milliseconds(row.expires_at - now);
   }
   return view;
 }
@@ -62,14 +63,16 @@ Task<LeaseView> ShardLeases::change(Shards shards, Statements statements, sql::S
 }
 
 // A request that stands already is not written again. MySQL assigns from left to right, which keeps kFree as it was.
+// A lease from before the clock was set back is shortened rather than taken, because its holder may be alive.
 Task<LeaseView> ShardLeases::acquire(Shards shards) {
   constexpr const char* kFree = "owner is null or owner = ?1 or expires_at <= ?3";
   const std::int64_t now = co_await clock_.synchronize(database_);
-  sql::Statement take{fmt::format("wanted = case when {0} then 0 else 1 end, owner = case when {0} then ?1 else "
-                                  "owner end, expires_at = case when {0} then ?4 else expires_at end",
-                                  kFree),
-                      sql::values(now, now + duration_.count())};
-  co_return co_await change(shards, {}, std::move(take), fmt::format("wanted = 0 or {}", kFree));
+  sql::Statement take{
+      fmt::format("wanted = case when {0} then 0 else 1 end, owner = case when {0} then ?1 else "
+                  "owner end, expires_at = case when {0} or expires_at > ?5 then ?4 else expires_at end",
+                  kFree),
+      sql::values(now, now + duration_.count(), latest_end(now))};
+  co_return co_await change(shards, {}, std::move(take), fmt::format("wanted = 0 or expires_at > ?5 or {}", kFree));
 }
 
 Task<LeaseView> ShardLeases::renew(Shards shards, Statements finished) {

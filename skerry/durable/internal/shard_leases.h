@@ -29,7 +29,7 @@ struct LeaseView {
   Shards own;
   /// Those of `own` that another has requested.
   Shards wanted;
-  /// The time until each lease expires.
+  /// The time until each lease expires. Zero for one that acquire() would shorten.
   std::array<std::chrono::milliseconds, kServerShards> left{};
 };
 
@@ -52,6 +52,8 @@ class ShardLeases {
 
  private:
   std::string query() const;
+  /// A lease that ends after this was written before the clock was set back.
+  std::int64_t latest_end(std::int64_t now_ms) const { return now_ms + (duration_ + kMinClockJump).count(); }
   Result<LeaseView> view_of(std::vector<sql::Row> rows) const;
   /// In `assignments` and `condition`, ?1 is the owner, and the arguments of `assignments` begin at ?3.
   Task<LeaseView> change(Shards shards, Statements statements, sql::Statement assignments,

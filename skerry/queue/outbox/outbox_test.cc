@@ -102,6 +102,18 @@ TEST_F(QueueOutbox, several_relays_send_each_task_once_and_leave_other_queues_al
   });
 }
 
+TEST_F(QueueOutbox, a_claim_from_before_the_clock_was_set_back_ends_and_its_task_has_an_age) {
+  run([&](Queue<int> numbers) -> Task<> {
+    co_await commit(numbers, 1);
+    co_await db->execute("update skerry_task_outbox set hidden_until = created_at + 7200000");
+    co_await db->execute("update skerry_task_outbox set created_at = hidden_until");
+    TaskOutbox outbox("numbers", options);
+    EXPECT_GT((co_await outbox.measure()).oldest_age, 1h);
+    co_await outbox.shorten_claims(0ms);
+    co_await race(numbers.relay(), until_rows("outbox", 0));
+  });
+}
+
 TEST_F(QueueOutbox, a_task_that_a_dead_relay_has_claimed_is_sent_whole_after_the_claim) {
   run([&](Queue<int>) -> Task<> {
     TaskOutbox outbox("numbers", options);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "skerry/base/internal/clock_shift.h"
 #include "skerry/base/json.h"
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/durable/internal/receipt.h"
@@ -120,8 +121,9 @@ Task<> TaskOutbox::release_key(std::string key, std::string id) {
       {{"queue", queue_}, {"task", id}});
 }
 
-Task<> TaskOutbox::remove_expired_keys() {
-  const std::int64_t now = co_await clock_.synchronize(database_);
+Task<> TaskOutbox::remove_expired_keys(durable::RetentionClock& expiry) {
+  const std::int64_t wall = co_await clock_.synchronize(database_);
+  const std::int64_t now = expiry.read(wall, skerry::internal::expiry_now());
   co_await durable::run_apart(
       database_, {"delete from skerry_task_keys where queue = ? and expires_at <= ?", sql::values(queue_, now)});
 }
@@ -153,6 +155,17 @@ Task<> TaskOutbox::hide(std::vector<std::int64_t> positions, std::chrono::millis
                                           sql::values(now + duration.count(), std::move(positions))});
 }
 
+Task<> TaskOutbox::shorten_claims(std::chrono::milliseconds longest) {
+  const std::int64_t now = co_await clock_.synchronize(database_);
+  const std::int64_t future = now + (longest + durable::kMinClockJump).count();
+  durable::RowsUpdate shorten{.table = durable::kTaskOutbox,
+                              .key = "position",
+                              .change = {"hidden_until = ?", sql::values(now + longest.count())},
+                              .choice = {"queue = ? and hidden_until > ?", sql::values(queue_, future)},
+                              .mysql_index = "skerry_task_outbox_by_time"};
+  co_await durable::update_unlocked(database_, std::move(shorten));
+}
+
 Task<> TaskOutbox::remove(std::vector<const Claimed*> rows) {
   if (rows.empty()) co_return;
   std::vector<std::int64_t> positions, times;
@@ -177,7 +190,7 @@ Task<TaskOutbox::Backlog> TaskOutbox::measure() {
       "select count(*) as tasks, min(created_at) as oldest from skerry_task_outbox where queue = ?", queue_);
   is_full_ = count->tasks >= max_tasks_;
   const std::int64_t now = co_await clock_.synchronize(database_);
-  co_return Backlog{count->tasks, std::chrono::milliseconds(now - std::min(now, count->oldest.value_or(now)))};
+  co_return Backlog{count->tasks, std::chrono::milliseconds(std::abs(now - count->oldest.value_or(now)))};
 }
 
 }  // namespace skerry::queue::internal

@@ -43,11 +43,13 @@ class TaskOutbox {
   Task<std::string> add_alone(Envelope task, std::chrono::milliseconds unique_timeout);
   /// Only logs a warning if the task does not hold the key.
   Task<> release_key(std::string key, std::string id);
-  Task<> remove_expired_keys();
+  Task<> remove_expired_keys(durable::RetentionClock& expiry);
 
   /// Hides up to `limit` rows from other claims for `duration`, and returns them. New rows come first.
   Task<std::vector<Claimed>> claim(int limit, std::chrono::milliseconds duration);
   Task<> hide(std::vector<std::int64_t> positions, std::chrono::milliseconds duration);
+  /// Hides the rows that were hidden before the clock was set back for `longest` from now.
+  Task<> shorten_claims(std::chrono::milliseconds longest);
   /// The rows must be from one claim.
   Task<> remove(std::vector<const Claimed*> rows);
   /// Also decides whether the outbox is full, until the next call.

@@ -42,14 +42,15 @@ Task<> TaskRelay::maintain() {
                                                "Committed tasks that the broker does not have yet", {{"queue", name}});
   const telemetry::Gauge oldest =
       metrics.gauge("skerry_queue_outbox_oldest_seconds", "Age of the oldest task in the outbox", {{"queue", name}});
-  for (;;) {
+  for (durable::RetentionClock expiry;;) {
     const Result<TaskOutbox::Backlog> backlog = co_await outbox_.measure().result();
     if (backlog) {
       tasks.set(static_cast<double>(backlog->tasks));
       oldest.set(std::chrono::duration<double>(backlog->oldest_age).count());
     }
-    const Result<> removed = co_await outbox_.remove_expired_keys().result();
-    if (!backlog || !removed) warn_of_database(backlog ? removed.error() : backlog.error());
+    Result<> tidied = co_await outbox_.remove_expired_keys(expiry).result();
+    if (tidied) tidied = co_await outbox_.shorten_claims(kClaimTimeout).result();
+    if (!backlog || !tidied) warn_of_database(backlog ? tidied.error() : backlog.error());
     co_await skerry::internal::pause_between_rounds(kMaintenanceInterval);
   }
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/base/utf8.h"
+#include "skerry/durable/internal/decisions.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::queue::internal {
@@ -28,6 +29,13 @@ FirstStep first_step(Lane lane, bool interrupted) {
 
 std::chrono::milliseconds remaining_hold(const Envelope& task, Lane lane, Time now) {
   return std::clamp(task.held_until - now, std::chrono::milliseconds(0), lane.hold);
+}
+
+void recall_retry(Envelope& task, Lane lane, Time now) {
+  const std::chrono::milliseconds ahead = task.held_until - now - lane.hold;
+  if (task.attempts == 0 || ahead <= durable::kMinClockJump) return;
+  task.due -= ahead;
+  task.held_until -= ahead;
 }
 
 std::chrono::milliseconds least_hold(const Envelope& task, Lane lane) {

@@ -18,6 +18,9 @@ enum class FirstStep : std::uint8_t { kHold, kCountInterruption, kRun };
 FirstStep first_step(Lane lane, bool interrupted);
 /// How much longer a task stays in its delay lane, however wrong the clock of its last holder was.
 std::chrono::milliseconds remaining_hold(const Envelope& task, Lane lane, Time now);
+/// Brings a retry forward that was planned before the clock was set back. A first attempt keeps its time, because it
+/// must not start early.
+void recall_retry(Envelope& task, Lane lane, Time now);
 /// A clock that is ahead of the failed worker's takes every retry for overdue, and would use up the task's attempts
 /// without a pause. So a retry stays for this long in any case.
 std::chrono::milliseconds least_hold(const Envelope& task, Lane lane);

@@ -34,6 +34,15 @@ TEST(Decisions, a_wrong_clock_does_not_block_a_delay_lane) {
   EXPECT_EQ(remaining_hold({.held_until = kNow + 1h}, lane, kNow).count(), 100);
 }
 
+TEST(Decisions, a_retry_does_not_wait_for_a_clock_that_was_set_back_and_a_delayed_task_does) {
+  for (const std::uint32_t attempts : {0U, 1U}) {
+    Envelope task{.attempts = attempts, .due = kNow + 2h + 15s};
+    const Lane lane = route(task, kNow + 2h);
+    recall_retry(task, lane, kNow);
+    EXPECT_EQ(task.due, attempts == 0 ? kNow + 2h + 15s : kNow + 15s);
+  }
+}
+
 TEST(Decisions, a_failing_task_keeps_its_priority_until_its_attempts_are_used_up) {
   Envelope task{.priority = Priority::kHigh};
   EXPECT_EQ(lane_after(task, {Error::internal("first")}, 2), kHighLane);

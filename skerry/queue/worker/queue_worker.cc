@@ -116,6 +116,7 @@ Task<> QueueWorker::handle(std::unique_ptr<Lease> lease) {
 }
 
 Task<> QueueWorker::hold(Lease& lease) {
+  recall_retry(lease.task, lease.lane, current_time());
   auto left = remaining_hold(lease.task, lease.lane, current_time());
   if (storage_.spans_machines()) left = std::max(left, least_hold(lease.task, lease.lane));
   (void)co_await with_timeout(std::min(left, options_.hold_timeout), draining_.wait()).result();

@@ -9,6 +9,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/durable/internal/receipt.h"
+#include "skerry/durable/internal/retention.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::saga::internal {
@@ -47,9 +48,10 @@ Task<> RunnerLoop::run() {
     scope.go([this]() { return keep_house(); });
     scope.go([this]() { return watch_leases(); });
     scope.go([&] { return durable::keep_on_agenda(state_.database(), agenda); });
-    co_await durable::keep_pruning(kHouseInterval, "cannot remove old sagas", [this]() -> Task<bool> {
+    durable::Retention retention(state_.database(), kEndedSagas, state_.options().keep_ended);
+    co_await durable::keep_pruning(kHouseInterval, "cannot remove old sagas", [&]() -> Task<bool> {
       co_await state_.synchronize_clock(state_.database());
-      const std::int64_t before_ms = state_.now_ms() - milliseconds(state_.options().keep_ended).count();
+      const std::int64_t before_ms = co_await retention.horizon(state_.now_ms());
       co_return co_await purge_ended(state_.database(), before_ms) == kMaxPurged;
     });
   });
@@ -266,11 +268,28 @@ Task<> RunnerLoop::keep_house() {
   for (;;) {
     const Result<> refreshed = co_await refresh_metrics().result();
     if (!refreshed) log::warning("cannot count sagas", {{"error", refreshed.error().to_string()}});
+    const Result<> followed = co_await follow_clock().result();
+    if (!followed) log::warning("cannot check saga timers", {{"error", followed.error().to_string()}});
     // Drop entries for sagas that another instance has advanced.
     const std::int64_t old_ms = state_.now_ms() - 2 * kMaxPause.count();
     std::erase_if(deferred_, [&](const auto& deferred) { return deferred.second.until_ms < old_ms; });
     co_await skerry::internal::pause_between_rounds(kHouseInterval);
   }
+}
+
+// Other instances may go by the old time for some seconds more, so one look after a jump is not enough.
+Task<> RunnerLoop::follow_clock() {
+  constexpr int kLooksAfterJump = 3;
+  co_await state_.synchronize_clock(state_.database());
+  const std::int64_t now_ms = state_.now_ms();
+  if (std::exchange(last_house_ms_, now_ms) > now_ms + durable::kMinClockJump.count()) {
+    future_looks_ = kLooksAfterJump;
+    deferred_.clear();
+  }
+  if (future_looks_ == 0) co_return;
+  co_await recall_from_future(state_.database(), now_ms, state_.options().lease);
+  --future_looks_;
+  state_.alarm().wake();
 }
 
 Task<> RunnerLoop::refresh_metrics() {

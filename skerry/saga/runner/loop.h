@@ -55,6 +55,7 @@ class RunnerLoop {
   Task<> conclude(PendingCall call, SagaEvent event, Change change);
   Task<std::vector<PendingCall>> conclude_transaction(PendingCall call, SagaEvent event, Change change);
   Task<> refresh_metrics();
+  Task<> follow_clock();
 
   RunnerState& state_;
   Scope* scope_ = nullptr;
@@ -68,6 +69,9 @@ class RunnerLoop {
   /// Sagas whose turn failed, such as one whose command cannot be published, and sagas that were locked.
   std::unordered_map<std::string, Deferral> deferred_;
   std::map<std::pair<std::string, int>, std::int64_t> reported_unknown_;
+  std::int64_t last_house_ms_ = 0;
+  /// How many more rounds look for rows from before the clock was set back.
+  int future_looks_ = 1;
 };
 
 }  // namespace skerry::saga::internal

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "skerry/durable/internal/rows.h"
+#include "skerry/durable/internal/decisions.h"
 #include "skerry/saga/key.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/upsert.h"
@@ -213,14 +213,26 @@ Task<bool> release_lease(sql::Database& database, std::string owner, std::string
   });
 }
 
+Task<> recall_from_future(sql::Database& database, std::int64_t now_ms, std::chrono::milliseconds lease) {
+  const auto update_open = [&](sql::Statement change, sql::Statement choice) {
+    choice.sql = "state in ('running', 'compensating', 'stuck') and " + choice.sql;
+    return durable::update_unlocked(database, {.table = "skerry_saga",
+                                               .key = "id",
+                                               .change = std::move(change),
+                                               .choice = std::move(choice),
+                                               .mysql_index = "skerry_saga_open"});
+  };
+  const std::int64_t future_ms = now_ms + durable::kMinClockJump.count();
+  sql::Statement shorten{"lease_until_ms = ?", sql::values(now_ms + lease.count())};
+  sql::Statement leased{"lease_until_ms > ?", sql::values(future_ms + lease.count())};
+  co_await update_open(std::move(shorten), std::move(leased));
+  sql::Statement make_due{"due_ms = 0"};
+  sql::Statement waiting{"due_ms > ? and changed_ms > ?", sql::values(now_ms, future_ms)};
+  co_await update_open(std::move(make_due), std::move(waiting));
+}
+
 Task<std::int64_t> purge_ended(sql::Database& database, std::int64_t before_ms) {
-  constexpr durable::OldRows kEnded{.table = "skerry_saga",
-                                    .key = "id",
-                                    .time = "changed_ms",
-                                    .condition = "state in ('completed', 'cancelled')",
-                                    .mysql_index = "skerry_saga_by_state",
-                                    .mysql_order = "state, changed_ms"};
-  return durable::delete_oldest(database, kEnded, before_ms, kMaxPurged);
+  return durable::delete_oldest(database, kEndedSagas, before_ms, kMaxPurged);
 }
 
 Task<std::vector<OpenCount>> count_open(sql::Executor& executor) {

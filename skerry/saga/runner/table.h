@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "skerry/async/task.h"
+#include "skerry/durable/internal/rows.h"
 #include "skerry/saga/progress.h"
 #include "skerry/sql/database.h"
 
@@ -89,6 +90,16 @@ Task<std::vector<std::string>> leased_ids(sql::Executor& executor, std::string o
 Task<> release_leases(sql::Database& database, std::string owner);
 /// The same for one row, after any transaction that is still working on it. Returns whether the owner had it.
 Task<bool> release_lease(sql::Database& database, std::string owner, std::string id);
+/// For rows that were written before the clock was set back: shortens their leases, and makes those with timers due,
+/// so that a turn moves the timers.
+Task<> recall_from_future(sql::Database& database, std::int64_t now_ms, std::chrono::milliseconds lease);
+
+inline constexpr durable::OldRows kEndedSagas{.table = "skerry_saga",
+                                              .key = "id",
+                                              .time = "changed_ms",
+                                              .condition = "state in ('completed', 'cancelled')",
+                                              .mysql_index = "skerry_saga_by_state",
+                                              .mysql_order = "state, changed_ms"};
 Task<std::int64_t> purge_ended(sql::Database& database, std::int64_t before_ms);
 Task<std::vector<OpenCount>> count_open(sql::Executor& executor);
 /// Returns up to `limit` of the sagas that `open` counts, oldest first.

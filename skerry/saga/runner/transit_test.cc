@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Tests for commands that cannot travel, and for the deadline that limits the wait.
+#include "skerry/async/race.h"
 #include "skerry/durable/internal/receipt.h"
 #include "skerry/saga/runner/state.h"
 #include "skerry/saga/testing/runner.h"
@@ -83,6 +84,25 @@ TEST_F(RunnerTransit, a_command_times_out_only_after_it_has_left_the_outbox) {
     });
     co_await db.execute("delete from skerry_outbox");
     co_await until(db, runner, "unsent", State::kCancelled);
+  });
+}
+
+TEST_F(RunnerTransit, timers_and_leases_from_before_the_clock_was_set_back_keep_their_length) {
+  Definition<Order> order("order", 1);
+  order.step("reserve").timeout(5ms).retry({.max_attempts = 1}).run([](sql::Transaction&, Call<Order>&) -> Task<> {
+    co_return;
+  });
+  run([&]() -> Task<> {
+    const auto db = co_await open();
+    const Time later = std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now()) + 2h;
+    Runner before(*db, {.now = [later] { return later; }});
+    Runner after(*db, {.lease = 300ms});
+    co_await before.create_tables();
+    co_await before.add(order);
+    co_await after.add(order);
+    for (const char* id : {"waiting", "leased"}) co_await start(*db, before, id);
+    co_await db->execute("update skerry_saga set owner = 'crashed', lease_until_ms = due_ms where id = 'leased'");
+    for (const char* id : {"waiting", "leased"}) co_await race(after.run(), until(*db, after, id, State::kCancelled));
   });
 }
 

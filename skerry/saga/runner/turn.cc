@@ -20,6 +20,14 @@ std::string fit_for_row(std::string_view reason) {
   return fit;
 }
 
+// Keeps the time that each timer had left when the row was written.
+void move_timers_back(Progress& progress, std::int64_t by_ms) {
+  if (progress.deadline_ms) *progress.deadline_ms -= by_ms;
+  for (StepProgress& step : progress.steps) {
+    if (step.due_ms) *step.due_ms -= by_ms;
+  }
+}
+
 }  // namespace
 
 Result<> check_data(const std::string& data, std::size_t max_bytes) {
@@ -81,6 +89,8 @@ Task<std::optional<Turn>> Turn::load(RunnerState& state, sql::Transaction& tx, s
         "when steps change",
         row->id, row->version, row->definition);
   }
+  if (const std::int64_t ahead_ms = row->changed_ms - state.now_ms(); ahead_ms > durable::kMinClockJump.count())
+    move_timers_back(*progress, ahead_ms);
   co_return Turn(state, tx, *definition, *std::move(row), *std::move(progress));
 }
 

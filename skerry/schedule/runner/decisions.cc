@@ -44,6 +44,22 @@ void Decisions::adopt_schedule_from(std::int64_t time) {
   if (!state_.paused) state_.next_ms = job_->calendar.next_after(state_.planned_ms);
 }
 
+// Waiting for the clock to catch up would stop the job. Only a run that has just taken place is not repeated.
+void Decisions::follow_clock_back() {
+  const auto longest_delay = std::chrono::ceil<std::chrono::milliseconds>(options().retry.backoff.max);
+  for (OpenRun& run : state_.runs) {
+    const std::int64_t longest = (run.is_running() ? options().lease_timeout : longest_delay).count();
+    if (is_long(run.until_ms - now_ - longest)) run.until_ms = run.is_running() ? now_ + longest : now_;
+  }
+  if (state_.questioned_ms > now_) state_.questioned_ms = now_;
+  if (!is_long(state_.planned_ms - now_)) return;
+  const std::optional<std::int64_t> next = job_->calendar.next_after(now_);
+  const bool has_run =
+      (state_.last && state_.last->scheduled_ms == next) ||
+      std::ranges::any_of(state_.runs, [&](const OpenRun& run) { return run.view.scheduled_ms == next; });
+  if (!has_run) state_.planned_ms = now_;
+}
+
 void Decisions::plan() {
   if (!has_own_schedule()) {
     if (!state_.questioned_ms) state_.questioned_ms = now_;
@@ -173,6 +189,7 @@ std::vector<std::size_t> Decisions::startable() const {
 }
 
 void Decisions::start_due_runs() {
+  follow_clock_back();
   plan();
   for (const std::size_t index : startable()) {
     OpenRun& run = state_.runs[index];
@@ -218,10 +235,6 @@ std::optional<std::int64_t> Decisions::next_due() const {
 bool Decisions::is_long(std::int64_t delay) const { return delay > (options().lease_timeout + kOverdueMargin).count(); }
 
 std::string Decisions::obstacle() const {
-  if (!state_.paused && is_long(state_.planned_ms - now_) && job_->calendar.latest(now_, state_.planned_ms)) {
-    return fmt::format("the clock was set back from {}; pause and resume the job to count from the new time",
-                       moment_text(state_.planned_ms));
-  }
   for (const OpenRun& run : state_.runs) {
     if (!run.is_running() || run.until_ms <= now_) continue;
     if (!is_long(now_ - run.view.started_ms.value_or(now_) - options().attempt_timeout.count())) continue;

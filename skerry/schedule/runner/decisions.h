@@ -70,6 +70,7 @@ class Decisions {
   bool is_long(std::int64_t delay) const;
   bool is_too_late(std::int64_t time) const;
   void adopt_schedule_from(std::int64_t time);
+  void follow_clock_back();
   void plan();
   /// Those of the moments from `first` until now that Options::missed lets start, oldest first.
   std::vector<std::int64_t> times_to_run(const Calendar& calendar, std::int64_t first) const;

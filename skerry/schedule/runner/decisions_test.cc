@@ -198,14 +198,23 @@ TEST_F(DecisionsTest, the_runs_of_an_old_schedule_that_cannot_be_read_count_as_m
   EXPECT_EQ(start('b', 205, 1h), "100 missed");
 }
 
-TEST_F(DecisionsTest, a_job_that_waits_for_a_clock_that_was_set_back_is_overdue) {
-  start('a', 9'001, 100s);
-  EXPECT_FALSE(Decisions(jobs_.at('a'), state_, 8'990'000).view().overdue);
-  EXPECT_TRUE(Decisions(jobs_.at('a'), state_, 50'000).view().overdue);
-  pause(50, true);
-  pause(50, false);
-  EXPECT_FALSE(Decisions(jobs_.at('a'), state_, 50'000).view().overdue);
-  EXPECT_EQ(turn('a', 100), "100 starts");
+TEST_F(DecisionsTest, a_job_goes_on_after_the_clock_was_set_back) {
+  start('a', 9'001, 100s, {.lease_timeout = 30s});
+  start('b', 9'001, 100s, {.lease_timeout = 30s});
+  EXPECT_EQ(turn('a', 9'100), "9100 starts");
+  EXPECT_EQ(turn('b', 50), "");
+  EXPECT_EQ(turn('b', 80), "9100 lost, 9100 starts");
+  EXPECT_EQ(end('b', 81, kSucceeded), "9100 succeeded");
+  EXPECT_EQ(turn('b', 100), "100 starts");
+}
+
+TEST_F(DecisionsTest, the_last_run_is_not_repeated_after_the_clock_was_set_back) {
+  start('a', 1, 24h);
+  EXPECT_EQ(turn('a', 86'400), "86400 starts");
+  end('a', 86'401, kSucceeded);
+  EXPECT_EQ(turn('a', 80'000), "");
+  EXPECT_EQ(turn('a', 86'400), "");
+  EXPECT_EQ(turn('a', 172'800), "172800 starts");
 }
 
 TEST_F(DecisionsTest, a_run_that_ignores_its_timeout_is_an_obstacle) {
