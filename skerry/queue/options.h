@@ -71,6 +71,9 @@ struct WorkOptions {
   /// How long the worker holds a delayed task before it stores the task again. Keep it below RabbitMQ's
   /// consumer_timeout.
   std::chrono::milliseconds hold_timeout = std::chrono::seconds(1000);
+  /// Until a task has waited this long after failures with UNAVAILABLE or for overload, such failures use up no
+  /// attempts, so that the outage of a dependency sets no task aside. Zero counts them like other errors.
+  std::chrono::milliseconds unavailable_timeout = std::chrono::hours(1);
 };
 
 struct Attempt {

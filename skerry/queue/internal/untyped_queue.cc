@@ -178,7 +178,8 @@ Task<> UntypedQueue::take_dead_into(std::vector<std::string>& taken, std::option
     if (ids && !std::ranges::binary_search(*ids, task.id)) co_return Storage::Verdict{};
     std::string id = task.id;
     if (redrive) {
-      task.attempts = 0;
+      task.attempts = task.excused = 0;
+      task.excused_delay = {};
       task.isolated = false;
       task.error.clear();
       const Lane lane = route(task, current_time());

@@ -213,7 +213,7 @@ TEST_F(QueueOutbox, a_key_is_taken_during_all_attempts_and_free_after_death_or_s
     const Queue<int>::Handler handler([&](int task, Attempt attempt) -> Task<> {
       const std::string holder = co_await numbers.push(9, keyed);
       EXPECT_EQ(holder, attempt.id);
-      if (task == 1) co_await Error::unavailable("down");
+      if (task == 1) co_await Error::internal("broken");
     });
     for (int task = 1; task <= 3; ++task) {
       co_await numbers.push(task, keyed);

@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::string_view kPriorityHeader = "skerry-priority";
 constexpr std::string_view kAttemptsHeader = "skerry-attempts";
+constexpr std::string_view kExcusedHeader = "skerry-excused";
+constexpr std::string_view kExcusedDelayHeader = "skerry-excused-ms";
 constexpr std::string_view kIsolatedHeader = "skerry-isolated";
 constexpr std::array kTimeHeaders{std::pair{"skerry-due", &Envelope::due},
                                   std::pair{"skerry-held-until", &Envelope::held_until}};
@@ -34,6 +36,8 @@ Time current_time() { return std::chrono::floor<std::chrono::milliseconds>(syste
 void write_headers(const Envelope& task, const std::function<void(std::string_view, std::string)>& write) {
   if (task.priority == Priority::kHigh) write(kPriorityHeader, "high");
   if (task.attempts > 0) write(kAttemptsHeader, std::to_string(task.attempts));
+  if (task.excused > 0) write(kExcusedHeader, std::to_string(task.excused));
+  if (task.excused_delay.count() > 0) write(kExcusedDelayHeader, std::to_string(task.excused_delay.count()));
   if (task.isolated) write(kIsolatedHeader, "true");
   for (const auto& [header, member] : kTimeHeaders) {
     if (task.*member != Time()) write(header, std::to_string((task.*member).time_since_epoch().count()));
@@ -46,6 +50,8 @@ void write_headers(const Envelope& task, const std::function<void(std::string_vi
 void read_header(Envelope& task, std::string_view name, std::string_view value) {
   if (name == kPriorityHeader && value == "high") task.priority = Priority::kHigh;
   if (name == kAttemptsHeader) task.attempts = static_cast<std::uint32_t>(count_or_zero<std::int32_t>(value));
+  if (name == kExcusedHeader) task.excused = static_cast<std::uint32_t>(count_or_zero<std::int32_t>(value));
+  if (name == kExcusedDelayHeader) task.excused_delay = std::chrono::milliseconds(count_or_zero<std::int64_t>(value));
   if (name == kIsolatedHeader) task.isolated = value == "true";
   for (const auto& [header, member] : kTimeHeaders) {
     if (name == header) task.*member = Time(std::chrono::milliseconds(count_or_zero<std::int64_t>(value)));

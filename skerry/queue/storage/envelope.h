@@ -38,6 +38,11 @@ struct Envelope {
   std::string tracestate = {};
   std::string baggage = {};
   std::string unique_key = {};
+  /// The failures that used up no attempt (WorkOptions::unavailable_timeout), and the sum of the delays after them.
+  std::uint32_t excused = 0;
+  std::chrono::milliseconds excused_delay{0};
+
+  std::uint32_t failures() const { return attempts + excused; }
   friend bool operator==(const Envelope&, const Envelope&) = default;
 };
 

@@ -15,6 +15,10 @@ constexpr std::chrono::milliseconds kLeastRetryHold = std::chrono::seconds(1);
 
 bool is_malformed_task(Code code) { return code == Code::kInvalidArgument || code == Code::kUnimplemented; }
 
+bool is_outage(const Error& error) {
+  return error.code() == Code::kUnavailable || error.detail("reason") == "OVERLOADED";
+}
+
 bool is_misconfiguration(Code code) {
   return code == Code::kInvalidArgument || code == Code::kFailedPrecondition || code == Code::kUnauthenticated ||
          code == Code::kPermissionDenied;
@@ -33,29 +37,31 @@ std::chrono::milliseconds remaining_hold(const Envelope& task, Lane lane, Time n
 
 void recall_retry(Envelope& task, Lane lane, Time now) {
   const std::chrono::milliseconds ahead = task.held_until - now - lane.hold;
-  if (task.attempts == 0 || ahead <= durable::kMinClockJump) return;
+  if (task.failures() == 0 || ahead <= durable::kMinClockJump) return;
   task.due -= ahead;
   task.held_until -= ahead;
 }
 
 std::chrono::milliseconds least_hold(const Envelope& task, Lane lane) {
-  return task.attempts > 0 && lane.hold >= kLeastRetryHold ? kLeastRetryHold : std::chrono::milliseconds(0);
+  return task.failures() > 0 && lane.hold >= kLeastRetryHold ? kLeastRetryHold : std::chrono::milliseconds(0);
 }
 
 Lane route_after_failure(Envelope& task, const FailedAttempt& failed, const WorkOptions& options, Time now,
                          double random) {
-  ++task.attempts;
+  const bool is_excused = is_outage(failed.error) && task.excused_delay < options.unavailable_timeout;
+  ++(is_excused ? task.excused : task.attempts);
   task.error.clear();
   append_valid_utf8(task.error, failed.error.to_string().substr(0, kMaxErrorBytes));
   const bool dead = failed.interrupted
                         ? failed.lane == kIsolatedLane
                         : task.attempts >= options.max_attempts || is_malformed_task(failed.error.code());
-  if (dead) return kDeadLane;
+  if (dead && !is_excused) return kDeadLane;
 
   task.isolated = failed.interrupted && task.attempts + 1 >= options.max_attempts;
-  const auto delay = std::max(backoff_delay(options.backoff, task.attempts, random),
+  const auto delay = std::max(backoff_delay(options.backoff, task.failures(), random),
                               retry_after(failed.error).value_or(std::chrono::nanoseconds(0)));
   task.due = due_after(now, std::chrono::ceil<std::chrono::milliseconds>(delay));
+  if (is_excused) task.excused_delay += task.due - now;
   return route(task, now);
 }
 

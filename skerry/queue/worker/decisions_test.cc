@@ -51,6 +51,23 @@ TEST(Decisions, a_failing_task_keeps_its_priority_until_its_attempts_are_used_up
   EXPECT_EQ(task.error, "INTERNAL: last");
 }
 
+TEST(Decisions, an_outage_uses_up_no_attempts_for_an_hour) {
+  for (const Error& error :
+       {Error::unavailable("down"), Error::resource_exhausted("busy").with_detail("reason", "OVERLOADED")}) {
+    Envelope task;
+    std::chrono::milliseconds waited{0};
+    while (route_after_failure(task, {error}, {.max_attempts = 1}, kNow, 0) != kDeadLane) {
+      waited += task.due - kNow;
+      Envelope stored;
+      write_headers(task, [&](std::string_view name, const std::string& value) { read_header(stored, name, value); });
+      task = stored;
+    }
+    EXPECT_GE(waited, 1h);
+    EXPECT_LE(waited, 71min);
+    EXPECT_EQ(task.attempts, 1U);
+  }
+}
+
 TEST(Decisions, the_code_and_not_the_message_marks_a_task_as_malformed) {
   for (const Code code : {Code::kInvalidArgument, Code::kUnimplemented, Code::kAborted}) {
     Envelope task;

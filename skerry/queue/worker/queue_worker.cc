@@ -146,11 +146,12 @@ Task<> QueueWorker::call_handler(Envelope& task) {
                                                  .parent = parent.value_or(telemetry::SpanContext()),
                                                  .new_trace = !parent});
   describe_span(span, "process", storage_, task.id);
-  span.set("skerry.queue.attempt", task.attempts + 1);
+  span.set("skerry.queue.attempt", task.failures() + 1);
   Result<> handled;
   try {
-    handled = co_await with_timeout(options_.attempt_timeout, handler_(task.body, Attempt{task.id, task.attempts + 1}))
-                  .result();
+    handled =
+        co_await with_timeout(options_.attempt_timeout, handler_(task.body, Attempt{task.id, task.failures() + 1}))
+            .result();
     if (!handled) span.fail(handled.error());
   } catch (...) {
     telemetry::internal::record_last_panic(span, std::current_exception(), span_name_);
