@@ -39,6 +39,9 @@ struct QueueOptions {
   std::int64_t max_outbox_tasks = 1'000'000;
   /// The largest encoded task, up to 8 MiB. Kafka's topics must allow it (docs/build/queues.md).
   std::size_t max_task_bytes = kMaxTaskBytes;
+  /// The queue's earlier name. Its workers move the tasks that wait under that name here, and its relay takes over that
+  /// name's outbox and unique keys. Dead tasks stay under the earlier name, and come here when they are redriven.
+  std::string renamed_from = {};
 };
 
 enum class Priority : std::uint8_t { kNormal, kHigh };

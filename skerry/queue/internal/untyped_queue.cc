@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "skerry/async/race.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/json.h"
 #include "skerry/base/utf8.h"
@@ -34,7 +35,7 @@ Result<> refuse_shared_lane(const std::string& name) {
   const std::optional<std::string_view> other = owner_of_lane(name);
   if (!other) return {};
   return fail(Error::invalid_argument("the queue name {} belongs to a part of the queue {}, which would share its "
-                                      "tasks; rename it, for example to {}-{}",
+                                      "tasks; rename it, for example to {}-{}, and keep its tasks with renamed_from",
                                       name, *other, *other, name.substr(other->size() + 1))
                   .as_server_fault());
 }
@@ -47,7 +48,7 @@ Task<> as_broker_call(Task<> call) {
 
 }  // namespace
 
-UntypedQueue::UntypedQueue(std::shared_ptr<Broker> broker, std::string name, QueueOptions options)
+UntypedQueue::UntypedQueue(std::shared_ptr<Broker> broker, std::string name, const QueueOptions& options)
     : broker_(std::move(broker)),
       name_(std::move(name)),
       span_name_("send " + name_),
@@ -58,11 +59,15 @@ UntypedQueue::UntypedQueue(std::shared_ptr<Broker> broker, std::string name, Que
     usable_ = fail(Error::invalid_argument("invalid queue name \"{}\": use 1 to {} letters, digits, '.', '_' or '-'",
                                            name_, kMaxNameBytes)
                        .with_private_message());
+  } else if (const std::string& former = options.renamed_from;
+             !former.empty() && (!is_queue_name(former) || former == name_ || owner_of_lane(former) == name_)) {
+    usable_ = fail(Error::invalid_argument("queue {}: renamed_from must name another queue", name_).as_server_fault());
   } else if (max_task_bytes_ > kMaxJsonBytes) {
     usable_ = fail(
         Error::invalid_argument("queue {}: max_task_bytes must be at most {}", name_, kMaxJsonBytes).as_server_fault());
   } else {
     storage_ = broker_->storage(name_, options);
+    if (!options.renamed_from.empty()) former_storage_ = broker_->storage(options.renamed_from, options);
     if (options.database != nullptr) outbox_ = std::make_unique<TaskOutbox>(name_, options);
   }
 }
@@ -150,7 +155,9 @@ Task<> UntypedQueue::work(UntypedHandler handler, WorkOptions options) {
   }
   if (options.hold_timeout.count() <= 0) co_await Error::invalid_argument("hold_timeout must be positive");
   QueueWorker worker(*storage_, outbox_.get(), std::move(handler), options);
-  co_await worker.run();
+  if (!former_storage_) co_return co_await worker.run();
+  QueueWorker mover(*former_storage_, *storage_, options);
+  co_await race(worker.run(), mover.run());
 }
 
 Task<std::vector<DeadTask>> UntypedQueue::dead_tasks(std::size_t limit) {

@@ -23,7 +23,7 @@ using UntypedHandler = std::function<Task<>(std::string_view body, Attempt attem
 class UntypedQueue {
  public:
   /// If the broker is null or the name is invalid, every call fails.
-  UntypedQueue(std::shared_ptr<Broker> broker, std::string name, QueueOptions options);
+  UntypedQueue(std::shared_ptr<Broker> broker, std::string name, const QueueOptions& options);
   ~UntypedQueue();
 
   const std::string& name() const { return name_; }
@@ -54,6 +54,8 @@ class UntypedQueue {
   const std::string span_name_;
   Result<> usable_;
   std::unique_ptr<Storage> storage_;
+  /// Null without QueueOptions::renamed_from.
+  std::unique_ptr<Storage> former_storage_;
   /// Null without a database.
   std::unique_ptr<TaskOutbox> outbox_;
   const std::size_t max_task_bytes_;

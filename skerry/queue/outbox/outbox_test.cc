@@ -114,6 +114,27 @@ TEST_F(QueueOutbox, a_claim_from_before_the_clock_was_set_back_ends_and_its_task
   });
 }
 
+TEST_F(QueueOutbox, a_renamed_queue_gets_the_tasks_and_keys_of_a_name_that_is_refused) {
+  run([&](Queue<int>) -> Task<> {
+    Envelope sent{.id = "sent", .body = "1"};
+    Envelope unsent{.id = "unsent", .body = "2", .unique_key = "key"};
+    const std::unique_ptr<Storage> former = broker->storage("email.high", options);
+    co_await former->add(std::move(sent));
+    TaskOutbox former_outbox("email.high", options);
+    co_await former_outbox.add_alone(std::move(unsent), 1h);
+    const Queue<int> refused(broker, "email.high", options);
+    co_await expect_refusal(refused.push(0), "renamed_from");
+
+    options.renamed_from = "email.high";
+    const Queue<int> renamed(broker, "email-high", options);
+    EXPECT_EQ(co_await renamed.push(3, keyed), "unsent");
+    const Queue<int>::Handler handler([](int) -> Task<> { co_return; });
+    co_await race(renamed.relay(), renamed.work(handler),
+                  eventually([&] { return broker->handled("email-high").size() == 2; }));
+    co_await until_rows("keys", 0);
+  });
+}
+
 TEST_F(QueueOutbox, a_task_that_a_dead_relay_has_claimed_is_sent_whole_after_the_claim) {
   run([&](Queue<int>) -> Task<> {
     TaskOutbox outbox("numbers", options);

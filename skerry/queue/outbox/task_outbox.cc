@@ -53,13 +53,28 @@ Result<Envelope> task_of_row(TaskRow& row) {
 }  // namespace
 
 TaskOutbox::TaskOutbox(std::string queue, const QueueOptions& options)
-    : queue_(std::move(queue)), database_(*options.database), max_tasks_(options.max_outbox_tasks) {}
+    : queue_(std::move(queue)),
+      former_queue_(options.renamed_from),
+      database_(*options.database),
+      max_tasks_(options.max_outbox_tasks) {}
 
 Task<> TaskOutbox::open() {
   return opened_.run([this]() -> Task<> {
     co_await database_.fill_once("skerry_task_outbox_1",
                                  [](sql::Transaction& tx) { return sql::internal::portable_script(tx, kTaskTables); });
+    co_await adopt_former_rows();
   });
+}
+
+// MySQL reads the table that it updates only through a derived table that it cannot merge.
+Task<> TaskOutbox::adopt_former_rows() {
+  if (former_queue_.empty()) co_return;
+  durable::Statements renames{
+      {"update skerry_task_outbox set queue = ? where queue = ?", sql::values(queue_, former_queue_)},
+      {"update skerry_task_keys set queue = ? where queue = ? and name not in "
+       "(select name from (select distinct name from skerry_task_keys where queue = ?) as taken)",
+       sql::values(queue_, former_queue_, queue_)}};
+  co_await database_.batch(durable::apart(), std::move(renames));
 }
 
 Task<std::string> TaskOutbox::add(sql::Transaction& tx, Envelope task, std::chrono::milliseconds unique_timeout) {

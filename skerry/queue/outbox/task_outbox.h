@@ -38,6 +38,8 @@ class TaskOutbox {
 
   /// Creates the tables, once.
   Task<> open();
+  /// Takes over the rows and keys of QueueOptions::renamed_from.
+  Task<> adopt_former_rows();
   /// Returns the id of the task, or of the one that holds its key.
   Task<std::string> add(sql::Transaction& tx, Envelope task, std::chrono::milliseconds unique_timeout);
   Task<std::string> add_alone(Envelope task, std::chrono::milliseconds unique_timeout);
@@ -62,6 +64,7 @@ class TaskOutbox {
 
  private:
   const std::string queue_;
+  const std::string former_queue_;
   sql::Database& database_;
   const std::int64_t max_tasks_;
   sql::internal::DatabaseClock clock_;

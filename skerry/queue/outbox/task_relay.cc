@@ -50,6 +50,7 @@ Task<> TaskRelay::maintain() {
     }
     Result<> tidied = co_await outbox_.remove_expired_keys(expiry).result();
     if (tidied) tidied = co_await outbox_.shorten_claims(kClaimTimeout).result();
+    if (tidied) tidied = co_await outbox_.adopt_former_rows().result();
     if (!backlog || !tidied) warn_of_database(backlog ? tidied.error() : backlog.error());
     co_await skerry::internal::pause_between_rounds(kMaintenanceInterval);
   }

@@ -35,7 +35,7 @@ QueueWorker::QueueWorker(Storage& storage, TaskOutbox* outbox, UntypedHandler ha
       span_name_("process " + storage.queue()),
       subscription_(storage.subscribe(options)),
       slots_(options.concurrency) {
-  skerry::internal::offer_work("worker", span_name_);
+  if (handler_) skerry::internal::offer_work("worker", span_name_);
   telemetry::Metrics& metrics = telemetry::current().metrics();
   const std::string_view name = storage.queue();
   const auto attempts =
@@ -46,6 +46,11 @@ QueueWorker::QueueWorker(Storage& storage, TaskOutbox* outbox, UntypedHandler ha
   running_ = metrics.gauge("skerry_queue_running_tasks", "Tasks whose handler is running", {{"queue", name}});
   duration_ = metrics.histogram("skerry_queue_attempt_duration_seconds", "Duration of one attempt to handle a task",
                                 {{"queue", name}}, telemetry::exponential_buckets(0.001, 4, 11));
+}
+
+QueueWorker::QueueWorker(Storage& storage, Storage& successor, WorkOptions options)
+    : QueueWorker(storage, nullptr, nullptr, options) {
+  destination_ = &successor;
 }
 
 // Cancellation only requests the stop, so that running handlers get their drain_timeout.
@@ -100,6 +105,7 @@ Task<> QueueWorker::handle(std::unique_ptr<Lease> lease) {
     const std::shared_ptr<Event> moved = found->second;
     co_await moved->wait();
   }
+  if (!handler_) co_return co_await move_to(lease->lane, *lease);
   const FirstStep step = first_step(lease->lane, lease->interrupted);
   if (step == FirstStep::kHold) co_return co_await hold(*lease);
   if (step == FirstStep::kCountInterruption) {
@@ -197,10 +203,10 @@ Task<> QueueWorker::move_to(Lane lane, Lease& lease) {
   });
   for (Backoff backoff(kBrokerBackoff);;) {
     if (!lease.is_held()) co_return;
-    const Result<> stored = co_await storage_.put(lane, lease.task).result();
+    const Result<> stored = co_await destination_->put(lane, lease.task).result();
     if (stored) break;
     log::warning("task could not be moved; retrying",
-                 {{"to", storage_.name_of(lane)}, {"task", lease.task.id}, {"error", stored.error().to_string()}});
+                 {{"to", destination_->name_of(lane)}, {"task", lease.task.id}, {"error", stored.error().to_string()}});
     co_await sleep(backoff.next());
   }
   co_await lease.finish();

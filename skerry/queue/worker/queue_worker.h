@@ -21,6 +21,8 @@ class QueueWorker {
  public:
   /// `outbox` is null for a queue without a database.
   QueueWorker(Storage& storage, TaskOutbox* outbox, UntypedHandler handler, WorkOptions options);
+  /// Runs no tasks, and moves them all to `successor`.
+  QueueWorker(Storage& storage, Storage& successor, WorkOptions options);
   Task<> run();
 
  private:
@@ -38,6 +40,8 @@ class QueueWorker {
   Task<> release_key(Lease& lease);
 
   Storage& storage_;
+  /// Where moved tasks go.
+  Storage* destination_ = &storage_;
   TaskOutbox* const outbox_;
   const UntypedHandler handler_;
   const WorkOptions options_;
