@@ -105,6 +105,18 @@ TEST_F(PolicyTest, consistent_hashing_moves_only_the_keys_of_a_missing_instance)
   EXPECT_EQ(shares(100).size(), 2U) << "calls without a key are spread";
 }
 
+TEST_F(PolicyTest, a_restarted_instance_gets_the_keys_of_its_predecessor_and_no_others) {
+  const BalancingPolicy policy{.algorithm = Algorithm::kConsistentHash};
+  Instance other_host = policy_instance("s-1-cccccc");
+  other_host.address = "127.0.0.2:1";
+  list({policy_instance("s-1-aaaaaa"), policy_instance("s-2-bbbbbb"), other_host}, policy);
+  EXPECT_EQ(shares(500, "k").size(), 3U);
+  std::map<std::string, std::string> before;
+  for (int i = 0; i < 500; ++i) before[std::to_string(i)] = pick(std::to_string(i));
+  list({policy_instance("s-1-dddddd"), policy_instance("s-2-bbbbbb"), other_host}, policy);
+  for (const auto& [key, id] : before) EXPECT_EQ(pick(key), id == "s-1-aaaaaa" ? "s-1-dddddd" : id);
+}
+
 TEST(StableHash, never_changes) { EXPECT_EQ(stable_hash("user-7"), 0x9e124c98a398664eU); }
 
 TEST_F(PolicyTest, calls_stay_in_the_zone_while_an_instance_there_is_usable) {

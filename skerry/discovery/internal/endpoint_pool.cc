@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/discovery/endpoints.h"
 #include "skerry/discovery/internal/mix_bits.h"
 #include "skerry/discovery/internal/slots.h"
@@ -39,6 +40,17 @@ std::vector<EndpointPool::RingPoint> make_slot_ring(const std::vector<std::uint3
   return ring;
 }
 
+// The supervisor names a process SERVICE-NUMBER-RANDOM. Its successor takes the same place, so no other keys move.
+std::string ring_name(const Instance& instance) {
+  const std::string_view id = instance.id;
+  const std::size_t begin = instance.service.size() + 1;
+  const std::size_t end = id.rfind('-');
+  const bool is_supervised = id.starts_with(instance.service + '-') && end > begin &&
+                             parse_number<std::uint32_t>(id.substr(begin, end - begin)).has_value();
+  if (!is_supervised) return instance.id;
+  return std::string(id.substr(0, end)) + '@' + instance.address.substr(0, instance.address.rfind(':'));
+}
+
 std::vector<EndpointPool::RingPoint> make_ring(const std::vector<std::uint32_t>& members,
                                                const std::vector<const Instance*>& instances) {
   std::uint64_t total = 0;
@@ -47,7 +59,7 @@ std::vector<EndpointPool::RingPoint> make_ring(const std::vector<std::uint32_t>&
   while ((total >> halvings) > kMaxRingPoints) ++halvings;
   std::vector<EndpointPool::RingPoint> ring;
   for (const std::uint32_t index : members) {
-    const std::uint64_t seed = stable_hash(instances[index]->id);
+    const std::uint64_t seed = stable_hash(ring_name(*instances[index]));
     const auto points = std::max<std::uint64_t>(1, (instances[index]->weight * kRingPointsPerWeight) >> halvings);
     for (std::uint64_t point = 0; point < points; ++point) {
       ring.push_back({.position = static_cast<std::uint32_t>(mix_bits(seed + point) >> 32), .index = index});
