@@ -78,7 +78,7 @@ TEST(TestQueue, a_move_of_the_clock_waits_for_each_task_and_retry_on_the_way) {
     auto unserved = app.queue<SendEmail>("unserved");
     app.work(emails, [unserved](SendEmail email) -> Task<> {
       co_await unserved.push(email);
-      co_await Error::unavailable("the mail server is down");
+      co_await Error::internal("the template is broken");
     });
     app.schedule("digest", 1h,
                  [emails](schedule::Run) -> Task<> { co_await emails.push({"all"}, {.unique_key = "digest"}); });

@@ -176,7 +176,7 @@ class World {
     if (attempt <= job.failing_attempts) {
       job.retry_due[attempt + 1] =
           steady_now() + std::max<std::chrono::nanoseconds>(job.hint, backoff_delay(options.backoff, attempt));
-      co_await retry_after(job.hint, Error::unavailable("attempt {}", attempt));
+      co_await retry_after(job.hint, Error::aborted("attempt {}", attempt));
     }
     ++job.successes;
   }
