@@ -4,6 +4,7 @@
 namespace skerry::saga {
 
 bool is_refusal(const Error& error) {
+  if (error.is_server_fault()) return false;
   switch (error.code()) {
     case Code::kInvalidArgument:
     case Code::kNotFound:

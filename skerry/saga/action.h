@@ -60,7 +60,8 @@ struct Ended {
 };
 
 /// Returns true for codes that mean a permanent refusal: INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-/// PERMISSION_DENIED, FAILED_PRECONDITION and OUT_OF_RANGE.
+/// PERMISSION_DENIED, FAILED_PRECONDITION and OUT_OF_RANGE. An error that is the server's fault, as most of those from
+/// a database, a registry or an outside API are, refuses nothing: the step has failed, and may have taken effect.
 bool is_refusal(const Error& error);
 
 namespace internal {

@@ -134,6 +134,11 @@ TEST_F(SagaBarrier, keeps_itself_pruned_of_keys_beyond_the_retention) {
   });
 }
 
+TEST(SagaReply, the_error_of_a_dependency_is_no_refusal) {
+  EXPECT_TRUE(is_refusal(Error::permission_denied("the card is blocked")));
+  EXPECT_FALSE(is_refusal(Error::permission_denied("the database's role lacks a grant").as_server_fault()));
+}
+
 TEST(SagaReply, converts_to_error_for_call_handlers) {
   EXPECT_TRUE(Reply::done().result());
   EXPECT_TRUE(is_refusal(Reply::refused("no").result().error()));
