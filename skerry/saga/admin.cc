@@ -4,9 +4,13 @@
 #include <boost/json/object.hpp>
 
 #include <algorithm>
+#include <cstdlib>
 
+#include "skerry/auth/internal/crypto.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/json.h"
+#include "skerry/process/internal/service_token.h"
+#include "skerry/process/internal/shared_host.h"
 #include "skerry/saga/runner/state.h"
 #include "skerry/saga/runner/table.h"
 #include "skerry/saga/saga_state_machine.h"
@@ -101,8 +105,21 @@ Task<http::Response> list(Runner& runner, http::Request request) {
   co_return http::json(fmt::format(R"({{"sagas":{}}})", to_json(sagas)));
 }
 
+// The admin port lets anybody read, but the data is the users'. A service without a token shows it on its machine only.
+Result<bool> may_read_data(const http::Request& request) {
+  using skerry::internal::kServiceTokenVariable;
+  const char* variable = std::getenv(kServiceTokenVariable);  // NOLINT(concurrency-mt-unsafe): nothing sets it
+  const std::string token = skerry::internal::service_token_in(variable != nullptr ? variable : "");
+  if (token.empty()) return request.connection == nullptr || !skerry::internal::is_remote_inspection(request);
+  if (auth::internal::is_same_secret(request.headers.get("authorization").value_or(""), "Bearer " + token)) return true;
+  return fail(Error::unauthenticated("a saga's data needs the service's {}; send it as \"Authorization: Bearer TOKEN\"",
+                                     kServiceTokenVariable));
+}
+
 Task<http::Response> show(Runner& runner, http::Request request) {
-  const SagaDetails details = co_await show_saga(runner, request.param("id"));
+  const bool shows_data = co_await may_read_data(request);
+  SagaDetails details = co_await show_saga(runner, request.param("id"));
+  if (!shows_data) details.data = nullptr;
   co_return http::json(to_json(details));
 }
 

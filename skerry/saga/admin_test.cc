@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/saga/admin.h"
 
+#include <cstdlib>
+
+#include "skerry/base/defer.h"
 #include "skerry/saga/testing/runner.h"
 
 namespace skerry::saga {
@@ -29,7 +32,10 @@ class SagaAdmin : public RunnerTest {
   }
   Task<Answer> ask(std::string method, std::string target) {
     http::RequestHead head{.method = method, .target = target, .authority = "localhost"};
-    auto handled = co_await routes_.handle(http::Request(std::move(head))).result();
+    if (!authorization_.empty()) co_await head.headers.set("authorization", authorization_);
+    http::Request request(std::move(head));
+    request.connection = connection_;
+    auto handled = co_await routes_.handle(std::move(request)).result();
     http::Response response = handled ? std::move(*handled) : http::error_response(handled.error());
     const std::string text = co_await response.body.read_all(std::size_t{1} << 20);
     auto body = co_await parse_json_value(text);
@@ -43,6 +49,8 @@ class SagaAdmin : public RunnerTest {
   }
 
   http::Routes routes_;
+  std::string authorization_;
+  std::shared_ptr<http::ConnectionInfo> connection_;
 };
 
 TEST_F(SagaAdmin, lists_sagas_by_state_and_by_name) {
@@ -71,6 +79,31 @@ TEST_F(SagaAdmin, shows_a_saga_with_its_data_and_steps) {
     EXPECT_EQ(shown.body.at("steps").at(0).at("state").as_string(), "compensation_failed");
     EXPECT_EQ(shown.body.at("steps").at(1).at("error").as_string(), "declined");
     EXPECT_TRUE(shown.body.at("known").as_bool());
+  });
+}
+
+TEST_F(SagaAdmin, shows_the_data_only_with_the_token) {
+  ::setenv("SKERRY_SERVICE_TOKEN", "right", 1);                   // NOLINT(concurrency-mt-unsafe)
+  const Defer unset([] { ::unsetenv("SKERRY_SERVICE_TOKEN"); });  // NOLINT(concurrency-mt-unsafe)
+  with_sagas([this](sql::Database&, Runner&) -> Task<> {
+    for (const char* given : {"", "Bearer wrong", "Bearer right"}) {
+      authorization_ = given;
+      const Answer shown = co_await ask("GET", "/debug/sagas/o3");
+      EXPECT_EQ(shown.status, authorization_.ends_with("right") ? 200 : 401);
+      EXPECT_EQ(json_text(shown.body).contains("pear"), shown.status == 200);
+    }
+  });
+}
+
+TEST_F(SagaAdmin, without_a_token_shows_the_data_only_to_its_own_machine) {
+  with_sagas([this](sql::Database&, Runner&) -> Task<> {
+    connection_ = std::make_shared<http::ConnectionInfo>();
+    connection_->local = "192.0.2.1:80";
+    for (const char* peer : {"192.0.2.1:5000", "192.0.2.2:5000"}) {
+      connection_->peer = peer;
+      const Answer shown = co_await ask("GET", "/debug/sagas/o3");
+      EXPECT_EQ(shown.body.at("data").is_null(), connection_->peer.starts_with("192.0.2.2"));
+    }
   });
 }
 
