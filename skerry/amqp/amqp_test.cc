@@ -37,6 +37,23 @@ TEST(AmqpUrl, errors_do_not_quote_the_password) {
   }
 }
 
+TEST(AmqpUrl, refuses_a_frame_size_that_rabbitmq_would_answer_with_a_reset) {
+  EXPECT_TRUE(parse_url("amqp://host?frame_max=8191").error().message().contains("frame_max (0 or at least 8192)"));
+  EXPECT_TRUE(parse_url("amqp://host?frame_max=8192"));
+}
+
+TEST(AmqpReplies, a_deprecated_feature_is_told_from_other_internal_errors) {
+  for (const std::string_view text :
+       {"INTERNAL_ERROR - Feature `transient_nonexcl_queues` is deprecated.", "INTERNAL_ERROR"}) {
+    std::string bytes;
+    Writer out(bytes);
+    out.integer(std::uint16_t{541});
+    out.short_string(text);
+    Reader in(bytes);
+    EXPECT_EQ(is_deprecated_feature(close_reason(in)), text.contains("Feature"));
+  }
+}
+
 TEST(AmqpFrames, an_incomplete_frame_waits_and_a_malformed_one_fails) {
   const std::string_view frame = "\3\0\1\0\0\0\2hi\xce"sv;
   for (std::size_t size = 0; size <= frame.size(); ++size) {

@@ -24,6 +24,19 @@ Task<std::string> call_idempotent(Link& link, internal::Request request) {
   }
 }
 
+// For a connection that carries nothing else.
+Task<> try_transient_queue(Link& link, internal::Request request) {
+  for (Backoff backoff(internal::kReconnectBackoff);;) {
+    const std::shared_ptr<internal::Connection> connection = co_await link.connection();
+    const Result<std::string> reply = co_await connection->call(request).result();
+    if (reply || !internal::is_transient(reply.error()) || connection->is_open()) co_return;
+    if (internal::is_deprecated_feature(reply.error())) {
+      co_await Error::failed_precondition("make the queue durable or exclusive: {}", reply.error().message());
+    }
+    co_await sleep(backoff.next());
+  }
+}
+
 Task<std::string> call_once(Link& link, internal::Request request) {
   const std::shared_ptr<internal::Connection> connection = co_await link.connection();
   co_return co_await connection->call(std::move(request));
@@ -83,6 +96,18 @@ struct Client::State {
     co_return reply;
   }
 
+  /// RabbitMQ 4.3 refuses a transient, shared queue by closing the connection, which would cost the consumers their
+  /// deliveries. So another connection asks first.
+  Task<> check_transient_queue(internal::Request request) const {
+    const auto link =
+        std::make_shared<Link>(settings, tls, std::make_shared<internal::Declarations>(), Link::Role::kPublishing);
+    Result<> tried = co_await link->bounded(try_transient_queue(*link, std::move(request))).result();
+    co_await link->close();
+    co_await std::move(tried);
+  }
+
+  internal::Settings settings;
+  std::shared_ptr<net::TlsClient> tls;
   std::size_t max_message_bytes = 0;
   std::shared_ptr<internal::Declarations> declarations = std::make_shared<internal::Declarations>();
   std::shared_ptr<Link> main;
@@ -102,6 +127,8 @@ Result<Client> Client::make(ClientOptions options) {
     tls = *std::move(made);
   }
   auto state = std::make_shared<State>();
+  state->settings = *settings;
+  state->tls = tls;
   state->max_message_bytes = options.max_message_bytes;
   state->main = std::make_shared<Link>(*settings, tls, state->declarations, Link::Role::kMain);
   state->publishing = std::make_shared<Link>(*settings, tls, state->declarations, Link::Role::kPublishing);
@@ -114,6 +141,7 @@ Task<> Client::declare_exchange(ExchangeSpec spec) const {
 
 Task<QueueStatus> Client::declare_queue(QueueSpec spec) const {
   if (spec.name.empty()) co_return Error::invalid_argument("a queue needs a name; use random_id() for a temporary one");
+  if (!spec.durable && !spec.exclusive) co_await state_->check_transient_queue(internal::queue_declare(spec));
   co_return parse_queue_status(co_await state_->declare({.subject = {.queue = spec.name},
                                                          .request = internal::queue_declare(spec),
                                                          .exclusive = spec.exclusive,

@@ -24,7 +24,7 @@ bool apply_parameter(Settings& settings, std::string_view name, const std::strin
     settings.heartbeat_seconds = static_cast<std::uint16_t>(number);
   } else if (name == "channel_max" && is_short) {
     settings.max_channel = static_cast<std::uint16_t>(number);
-  } else if (name == "frame_max" && is_number && (number == 0 || number >= kMinFrameBytes)) {
+  } else if (name == "frame_max" && is_number && (number == 0 || number >= kMinRequestedFrameBytes)) {
     settings.max_frame_bytes = number;
   } else if (name == "connection_timeout" && is_number && number > 0) {
     settings.connect_timeout = std::chrono::milliseconds(number);
@@ -78,7 +78,7 @@ Result<Settings> parse_url(std::string_view url) {
     const std::string_view name = take_until(value, '=');
     if (!apply_parameter(settings, name, unescaped(value))) {
       return invalid_url(
-          "the parameters are heartbeat and channel_max (0 to 65535), frame_max (0 or at least 4096), "
+          "the parameters are heartbeat and channel_max (0 to 65535), frame_max (0 or at least 8192), "
           "connection_timeout (at least 1), auth_mechanism (plain or external), and "
           "with amqps:// cacertfile, certfile, keyfile and server_name_indication");
     }

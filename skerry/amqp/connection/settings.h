@@ -13,7 +13,9 @@
 
 namespace skerry::amqp::internal {
 
+/// The least that the protocol allows, and the least that RabbitMQ 4 accepts from a client.
 inline constexpr std::uint32_t kMinFrameBytes = 4096;
+inline constexpr std::uint32_t kMinRequestedFrameBytes = 8192;
 
 struct Settings {
   std::vector<net::HostPort> hosts;

@@ -162,6 +162,10 @@ Error close_reason(Reader& in) {
       .with_detail("reply_code", std::to_string(reply_code));
 }
 
+bool is_deprecated_feature(const Error& error) {
+  return error.detail("reply_code") == "541" && error.message().contains("is deprecated");
+}
+
 bool is_transient(const Error& error) {
   return error.code() == Code::kUnavailable || error.code() == Code::kResourceExhausted ||
          error.code() == Code::kAborted;

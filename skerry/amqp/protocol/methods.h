@@ -94,5 +94,7 @@ Request basic_settle(Method method, std::uint64_t tag, bool requeue);
 Error close_reason(Reader& in);
 /// Whether waiting or reconnecting may help.
 bool is_transient(const Error& error);
+/// RabbitMQ refuses a deprecated feature by closing the connection. That is transient for all but the request.
+bool is_deprecated_feature(const Error& error);
 
 }  // namespace skerry::amqp::internal
