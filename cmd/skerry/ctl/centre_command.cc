@@ -3,6 +3,7 @@
 
 #include <boost/json/value.hpp>
 
+#include "cmd/skerry/ctl/config_fields.h"
 #include "cmd/skerry/ctl/config_input.h"
 #include "cmd/skerry/ctl/config_text.h"
 
@@ -85,6 +86,11 @@ class CentreCommand {
       co_return print("diff", to_json(text), text);
     }
     co_await platform::check_replacement(stored, document);
+    if (!stored.name.empty() && arguments_.assignments.empty()) {
+      config::Document replaced = stored.document;
+      const Result<std::string> served = co_await admin_.check(replaced).result();
+      report_removed_fields(served.value_or(""), value);
+    }
     if (arguments_.dry_run) co_return print("value", to_json(value), "the syntax is valid\n");
     if (!stored.name.empty() && stored.document == document)
       co_return print("published", "null", stored.name + ": unchanged\n");

@@ -39,17 +39,23 @@ class ConfigParser {
   }
 
   void add_writing(CLI::App& config) {
-    CLI::App& put = add_change(config, "put", "Publish a document to all instances", ConfigAction::kPut);
+    CLI::App& put = add_change(config, "put", "Replace a whole document, for all instances", ConfigAction::kPut);
     add_document(put);
     put.add_flag("--dry-run", arguments_.dry_run, "Check the document without publishing it");
+    CLI::App& set =
+        add_change(config, "set", "Change fields of a JSON document, and keep the others", ConfigAction::kPut);
+    set.add_option("FIELD=VALUE", arguments_.assignments,
+                   "Such as limits.burst=20. A value that is not JSON is text; null removes the field")
+        ->required();
+    add_checks(set);
     CLI::App& rollback = add_change(config, "rollback", "Publish an earlier version again", ConfigAction::kRollback);
     rollback.add_option("VERSION", arguments_.version, "Default: the version before the current one");
     add_checks(rollback);
     add_revision(add_change(config, "delete", "Delete a document and keep its history", ConfigAction::kDelete));
     add_one(config, "purge", "Delete the history of a document, except for the versions in use", ConfigAction::kPurge);
     CLI::App& schema = add_one(config, "schema", "Show or set the schemas of a document", ConfigAction::kSchema);
-    CLI::Option* set = schema.add_option("--set", arguments_.file, "Also enforce the JSON Schema in this file");
-    schema.add_flag("--clear", arguments_.clear, "Delete the schemas that no running instance uses")->excludes(set);
+    CLI::Option* file = schema.add_option("--set", arguments_.file, "Also enforce the JSON Schema in this file");
+    schema.add_flag("--clear", arguments_.clear, "Delete the schemas that no running instance uses")->excludes(file);
   }
 
   void add_gray(CLI::App& config) {

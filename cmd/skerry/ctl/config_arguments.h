@@ -47,6 +47,8 @@ struct ConfigArguments : platform::CtlOptions {
   std::string centre;
   /// "-" is standard input.
   std::string file;
+  /// FIELD=VALUE of `set`, which is kPut with these in place of a file.
+  std::vector<std::string> assignments;
   std::string format;
   std::string key_file;
   std::optional<std::int64_t> version;

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "cmd/skerry/ctl/centre_command.h"
+#include "cmd/skerry/ctl/config_fields.h"
 #include "cmd/skerry/ctl/config_input.h"
 #include "cmd/skerry/ctl/config_text.h"
 
@@ -96,8 +97,11 @@ class ConfigCommand {
     std::optional<config::Document> current;
     if (stored) current = config::Document{stored->format, stored->text};
     config::Document document = co_await read_config_document(arguments_, keys_, current);
-    if (document.format != config::Format::kYaml) co_return document;
+    read_revision_ = stored ? stored->revision : 0;
     const Result<std::string> served = co_await store_.check(key_, document, true).result();
+    if (stored && served && arguments_.action != ConfigAction::kDiff && arguments_.assignments.empty())
+      report_removed_fields(stored->value, *served);
+    if (document.format != config::Format::kYaml) co_return document;
     for (const std::string& field : config::internal::respelled_keys(document, served.value_or(""))) {
       print_to(stderr, "warning: {} is read as a number, without its leading 0 or +; quote it if it is text\n", field);
     }
@@ -191,7 +195,12 @@ class ConfigCommand {
     using enum ConfigAction;
     const ConfigAction action = arguments_.action;
     config::WriteOptions options = write_options();
-    if (action == kPut) co_return co_await store_.publish(key_, co_await read_document(), options);
+    if (action == kPut) {
+      config::Document document = co_await read_document();
+      // Otherwise the fields that `set` keeps could undo somebody else's change.
+      if (!arguments_.assignments.empty() && !options.if_revision) options.if_revision = read_revision_;
+      co_return co_await store_.publish(key_, std::move(document), options);
+    }
     if (action == kDelete) co_return co_await store_.remove(key_, options);
     if (action == kGrayPromote) co_return co_await store_.promote_gray(key_, options);
     if (action == kGrayAbort) co_return co_await store_.abort_gray(key_, options);
@@ -268,6 +277,8 @@ class ConfigCommand {
   config::Store store_;
   std::string& output_;
   config::ConfigKey key_;
+  /// Of the document that read_document() has started from.
+  etcd::Revision read_revision_ = 0;
 };
 
 }  // namespace

@@ -7,6 +7,8 @@
 #include <cerrno>
 #include <cstdio>
 
+#include "cmd/skerry/ctl/config_fields.h"
+
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/internal/document_checks.h"
@@ -62,7 +64,10 @@ Result<std::string> parse_document_scope(std::string prefix) {
 
 Task<config::Document> read_config_document(ConfigArguments arguments, config::KeyRing keys,
                                             std::optional<config::Document> current) {
-  std::string text = co_await read_config_input(arguments.file);
+  const bool is_assignment = !arguments.assignments.empty();
+  Result<std::string> input =
+      is_assignment ? assign_fields(current, arguments.assignments) : read_config_input(arguments.file);
+  std::string text = co_await std::move(input);
   if (!is_utf8(text) || text.contains('\0')) text = co_await decode_saved_text(text);
   if (text.empty() && !arguments.force) {
     co_return Error::invalid_argument("the document is empty; pass --force to publish it, or use `delete`");

@@ -14,7 +14,7 @@ namespace skerry::cmd {
 
 /// "-" is standard input.
 Result<std::string> read_config_input(const std::string& path);
-/// The file that the arguments name, with its secrets encrypted.
+/// The file that the arguments name, or `current` after their assignments, with its secrets encrypted.
 Task<config::Document> read_config_document(ConfigArguments arguments, config::KeyRing keys,
                                             std::optional<config::Document> current);
 Task<config::Archive> read_config_archive(std::string path);
