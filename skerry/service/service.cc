@@ -106,6 +106,7 @@ void Service::prepare_config(std::optional<std::string>& file, std::vector<confi
 
 void Service::follow_config(config::ConfigKey key, internal::ConfigurationApply apply, std::string schema) {
   if (key.data_id.empty()) key.data_id = name();
+  if (!schema.empty()) state_->add_config_schema(schema);
   state_->follow_config(std::move(key), std::move(apply), std::move(schema), [](const std::string& reason) {
     log::error("configuration",
                {{"layer", "registry"}, {"report", "rejected, keeping the last valid configuration: " + reason}});

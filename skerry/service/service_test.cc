@@ -334,6 +334,27 @@ TEST(Service, a_configuration_has_the_layers_of_file_and_environment) {
   ::unsetenv("SKERRY_SERVICE_CONFIG");    // NOLINT(concurrency-mt-unsafe)
 }
 
+struct ServiceTestColours {
+  std::string colour;
+};
+BOOST_DESCRIBE_STRUCT(ServiceTestColours, (), (colour))
+
+TEST(Service, a_field_of_the_project_file_that_no_configuration_has_fails_the_start) {
+  for (const bool is_known : {false, true}) {
+    ::setenv("SKERRY_SERVICE_CONFIG", R"({"max_items": 5, "colour": "red"})", 1);  // NOLINT(concurrency-mt-unsafe)
+    Arguments arguments;
+    Service app("test", arguments.count(), arguments.values());
+    ::unsetenv("SKERRY_SERVICE_CONFIG");  // NOLINT(concurrency-mt-unsafe)
+    (void)app.config<ServiceTestConfig>();
+    if (is_known) (void)app.config<ServiceTestColours>({.group = "colours"});
+    app.background("stop", []() -> Task<> {
+      ask_to_stop();
+      co_return;
+    });
+    EXPECT_EQ(app.run(), is_known ? 0 : 1);
+  }
+}
+
 TEST(Service, in_process_calls_bypass_network) {
   Arguments arguments;
   Service app("test", arguments.count(), arguments.values());

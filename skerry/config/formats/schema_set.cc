@@ -258,6 +258,7 @@ void SchemaSet::check(const json::value& value, const std::string& path, bool is
       const SchemaSet schemas = member(field.key());
       if (schemas.empty() && any_has("additionalProperties", false)) {
         problems.invalid.push_back(fmt::format("{}: unknown field (expected {})", field_path, known_fields()));
+        problems.unknown.push_back(problems.invalid.back());
       }
       schemas.check(field.value(), field_path, is_secret, patterns, problems);
     }

@@ -26,6 +26,8 @@ class SchemaSet {
     std::vector<std::string> invalid;
     /// Secret fields that hold plain text.
     std::vector<std::string> exposed;
+    /// Those of `invalid` that name a field that no schema has.
+    std::vector<std::string> unknown = {};
   };
 
   /// Those that one check has compiled so far.

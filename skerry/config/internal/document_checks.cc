@@ -35,6 +35,18 @@ Result<std::string> prepare_document(Document& document, const boost::json::valu
   return served_form(document, SchemaSet(schemas));
 }
 
+Result<> refuse_unknown_fields(std::string_view section, const std::vector<std::string>& schemas) {
+  std::vector<boost::json::value> parsed;
+  for (const std::string& schema : schemas) {
+    Result<boost::json::value> one = parse_schema(schema);
+    if (!one) return fail(std::move(one));
+    parsed.push_back(*std::move(one));
+  }
+  const SchemaSet::Problems problems = SchemaSet(parsed).check(parse_json_value(section).value_or(nullptr));
+  if (problems.unknown.empty()) return {};
+  return fail(Error::invalid_argument("config in the project file: {}", problems.unknown.front()));
+}
+
 std::vector<std::string> respelled_keys(const Document& document, std::string_view served) {
   std::vector<std::string> keys;
   if (document.format != Format::kYaml) return keys;

@@ -24,6 +24,7 @@
 #include "skerry/base/internal/simulated_work.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/config/internal/document_checks.h"
 #include "skerry/discovery/internal/probes.h"
 #include "skerry/discovery/policy_balancer.h"
 #include "skerry/discovery/rest_paths.h"
@@ -297,7 +298,10 @@ Result<> ServiceState::check_setup() {
   if (Result<> guarded = routes_.check_own_guards(); !guarded) refuse(std::move(guarded).error());
   std::lock_guard lock(mutex_);
   if (refusal_) return fail(Error(*refusal_));
-  return {};
+  // Until then, a hook may add the type that has the field.
+  const bool has_all_types = start_hooks_done_ || (only_answers() && description_.complete);
+  if (!has_all_types || !options_.file_config) return {};
+  return config::internal::refuse_unknown_fields(*options_.file_config, config_schemas_);
 }
 
 void ServiceState::add_start_hook(Hook hook) {
@@ -528,6 +532,11 @@ void ServiceState::follow_config(config::ConfigKey key, ConfigurationApply apply
 const std::optional<std::string>& ServiceState::use_file_config() {
   reads_file_config_ = true;
   return options_.file_config;
+}
+
+void ServiceState::add_config_schema(std::string schema) {
+  const std::lock_guard lock(mutex_);
+  config_schemas_.push_back(std::move(schema));
 }
 
 http::Handler ServiceState::server_handler() {

@@ -114,6 +114,9 @@ class ServiceState {
   /// Returns the file layer, and notes that the service reads it.
   const std::optional<std::string>& use_file_config();
 
+  /// Notes a type that reads the file layer. The start fails for a field that no such type has.
+  void add_config_schema(std::string schema);
+
   /// Keeps the first reason why the service cannot start. After the start, logs the error instead.
   void refuse(Error error);
   /// For a mistake that may concern the database, and so also stops a command such as --migrate-only.
@@ -259,6 +262,7 @@ class ServiceState {
   std::unique_ptr<ServiceConfiguration> configuration_;  // null without a configuration centre
   RuntimeSettings runtime_settings_;
   std::atomic<bool> reads_file_config_{false};
+  std::vector<std::string> config_schemas_;  // guarded by mutex_
   otlp::Settings otlp_;
   /// How long shutdown waits for requests in flight. The default is that of a gateway route's deadline.
   std::chrono::milliseconds drain_timeout_{15'000};

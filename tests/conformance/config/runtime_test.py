@@ -111,9 +111,7 @@ class Runtime(ConfigTest):
         for password in ("second &", "mistyped"):
             self.assertNotIn(password, probe.output() + late.output() + self.registry.snapshot().decode("latin-1"))
 
-    def test_a_misspelt_or_unused_field_of_the_project_file_is_logged(self) -> None:
-        misspelt = self.start(binary("config-probe"), SKERRY_SERVICE_CONFIG='{"limt": 2}')
-        misspelt.wait_for('"warning".*the unknown field limt is ignored')
+    def test_an_unused_section_of_the_project_file_is_logged(self) -> None:
         unused = self.start(binary("config-probe"), SKERRY_SERVICE_CONFIG='{"limit": 2}', PROBE_WITHOUT_CONFIG="1")
         unused.wait_for('"warning".*has not called config')
 
