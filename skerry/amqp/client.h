@@ -2,7 +2,9 @@
 //
 // Client speaks AMQP 0-9-1 to RabbitMQ. It connects on first use, reconnects to any of its hosts, declares its
 // exchanges, queues and bindings again, and resends what the broker has not confirmed. For background tasks with
-// retries, use skerry/queue/queue.h instead.
+// retries, use skerry/queue/queue.h instead. It has no AMQP transactions, exchange-to-exchange bindings or automatic
+// acknowledgement, and creates no spans. It restores up to 10,000 declarations, and forgets an auto_delete queue when
+// its own last consumer of it ends.
 //
 //   const amqp::Client client = co_await amqp::Client::make({.url = url});
 //   co_await client.declare_queue({.name = "thumbnails", .quorum = true});
@@ -29,7 +31,14 @@
 namespace skerry::amqp {
 
 struct ClientOptions {
-  /// amqp[s]://[USER:PASSWORD@]HOST[:PORT][,HOST[:PORT]...][/VHOST][?PARAMETERS]; see docs/build/queues.md.
+  /// amqp[s]://[USER:PASSWORD@]HOST[:PORT][,HOST[:PORT]...][/VHOST][?PARAMETERS]. The hosts are tried in turn. The
+  /// virtual host defaults to "/", and the login to RabbitMQ's guest. Percent-encode /, ?, @ and % in the password.
+  ///
+  /// - `heartbeat` (10 seconds; 0: none): a connection that is silent for two intervals is replaced.
+  /// - `frame_max` (131072; at least 8192), `channel_max` (the broker's): lower these limits.
+  /// - `connection_timeout` (5000 milliseconds): for each host, including the login.
+  /// - `cacertfile` (the system's CAs), `server_name_indication` (the host): what the server's certificate must match.
+  /// - `certfile`, `keyfile`: a client certificate. `auth_mechanism=external` logs in with it.
   std::string url;
   /// The name of the connections in the broker's log and management pages.
   std::string name = "skerry";

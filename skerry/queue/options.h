@@ -37,7 +37,8 @@ struct QueueOptions {
   sql::Database* database = nullptr;
   /// While the outbox holds about this many tasks, pushes into it fail with RESOURCE_EXHAUSTED.
   std::int64_t max_outbox_tasks = 1'000'000;
-  /// The largest encoded task, up to 8 MiB. Kafka's topics must allow it (docs/build/queues.md).
+  /// The largest encoded task, up to 8 MiB. On Kafka, first give all of the queue's topics a max.message.bytes that is
+  /// 100 kB higher.
   std::size_t max_task_bytes = kMaxTaskBytes;
   /// The queue's earlier name. Its workers move the tasks that wait under that name here, and its relay takes over that
   /// name's outbox and unique keys. Dead tasks stay under the earlier name, and come here when they are redriven.
@@ -54,7 +55,8 @@ struct PushOptions {
   /// Identifies the task in all its attempts; generated if empty. The queue does not deduplicate by id.
   std::string id = {};
   /// While a task with this key waits, runs or is retried, a push adds nothing and returns that task's id. UTF-8.
-  /// Pushers and workers need the same QueueOptions::database.
+  /// Pushers and workers need the same QueueOptions::database, and on PostgreSQL the same schema. Put a version into
+  /// the key if a change during the run needs another run. A redriven task has no key.
   std::string unique_key = {};
   /// The key is free this long after the task was due, even if the task has not ended. At most kMaxDelay.
   std::chrono::milliseconds unique_timeout = std::chrono::hours(24);
@@ -67,9 +69,11 @@ struct WorkOptions {
   std::uint32_t max_attempts = 6;
   /// The delay between attempts. A longer retry_after() hint on the handler's error replaces it.
   BackoffPolicy backoff = {.first = std::chrono::seconds(1), .max = std::chrono::minutes(10), .factor = 4};
-  /// An attempt is cancelled and counted as failed after this time.
+  /// An attempt is cancelled and counted as failed after this time. Keep it below half of RabbitMQ's consumer_timeout.
   std::chrono::milliseconds attempt_timeout = std::chrono::minutes(5);
   /// How long running handlers may continue when the worker stops or must give up its tasks. At most 30 minutes.
+  /// Then their tasks go to the back of the queue, without using up an attempt. On Kafka, every worker gives up its
+  /// tasks whenever one joins or leaves, and none starts a task until the running ones have ended.
   std::chrono::milliseconds drain_timeout = std::chrono::seconds(3);
   /// How long the worker holds a delayed task before it stores the task again. Keep it below RabbitMQ's
   /// consumer_timeout.

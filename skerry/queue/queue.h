@@ -83,7 +83,9 @@ class Queue {
     return queue_->work(std::move(handler.erased_), options);
   }
 
-  /// Returns the oldest tasks that were set aside.
+  /// Returns the oldest tasks that were set aside. Each call on dead tasks scans up to kMaxDeadTasks of them. On
+  /// RabbitMQ, other processes cannot see the tasks meanwhile, and their order may change. On Kafka, redriven and
+  /// discarded tasks stay in the topic, and each call reads all of it.
   Task<std::vector<DeadTask>> dead_tasks(std::size_t limit = 100) const { return queue_->dead_tasks(limit); }
   /// Returns the dead task with this id to the queue, with a fresh count of attempts. Errors: NOT_FOUND.
   Task<> redrive(std::string id) const { return queue_->remove_dead(std::move(id), /*redrive=*/true); }

@@ -19,7 +19,11 @@
 //
 // Call steps execute only inside run(). Instances that share a database also share its sagas. A saga with running calls
 // is leased to one instance, and another takes over if that instance dies or hangs and the lease expires. Commands and
-// replies are single transactions and need no lease.
+// replies are single transactions and need no lease. An instance that reaches its database but no other service keeps
+// its leases, and its calls use up their attempts.
+//
+// On PostgreSQL and MySQL, leases and timers follow the server's clock. Commands, updates and on_end run again if their
+// transaction conflicts with another, so they must have no effect outside it.
 #pragma once
 
 #include <chrono>
@@ -51,6 +55,7 @@ struct RunnerOptions {
   /// Overrides the wall clock in tests.
   std::function<Time()> now = nullptr;
   /// A saga is stuck once its process has died or frozen during one call this many times in a row. 0 means no limit.
+  /// From the third time, the call is retried with backoff and uses up attempts. A graceful stop does not count.
   int max_interruptions = 8;
   /// The size of a saga's data as JSON, up to 8 MiB. A saga that already has more goes on, but its data cannot grow.
   std::size_t max_data_bytes = std::size_t{1} << 20;

@@ -21,7 +21,12 @@
 
 namespace skerry::schedule {
 
-/// A cron expression, such as "0 7 * * MON", "@daily" or "@every 90s", or an interval of whole seconds.
+/// A cron expression, such as "0 7 * * MON", "@daily" or "@every 90s", or an interval of whole seconds, up to 366
+/// days. A date that never comes, a step longer than its field, and a step from * in one day field while the other is
+/// set too are refused, as are Quartz's W, its year field, and L in the day of the week.
+///
+/// While versions with different schedules run, that of the instance that started last is in force. Once no instance
+/// has it, the other returns after lease_timeout. A new schedule starts no runs for times before the change.
 class When {
  public:
   When(const char* expression) : text_(expression) {}
@@ -62,6 +67,7 @@ enum class DaylightSaving : std::uint8_t {
 
 struct Options {
   /// "UTC", an offset such as "+08:00", or a name in the system's time zone database, such as "Europe/Oslo".
+  /// A name is read at the start from /usr/share/zoneinfo, or from the directory in TZDIR.
   std::string zone = "UTC";
   DaylightSaving daylight_saving = DaylightSaving::kRunOnce;
   Overlap overlap = Overlap::kSkip;
@@ -72,11 +78,13 @@ struct Options {
   std::chrono::milliseconds attempt_timeout = std::chrono::hours(1);
   /// Applies to every error, timeout and panic. Set only `attempts` and `backoff`.
   RetryPolicy retry = {.attempts = 1};
-  /// How long an instance may be silent before its run counts as lost. At least one second.
+  /// How long an instance may be silent before its run counts as lost. At least one second. After an outage of the
+  /// database, the instances that lived through it take no run from each other for this long.
   std::chrono::milliseconds lease_timeout = std::chrono::seconds(30);
   /// How often a lost run starts again. This uses up none of the attempts of `retry`.
   int max_recoveries = 1;
-  /// How long a run may continue when its instance stops. It is then cancelled, and starts again elsewhere.
+  /// How long a run may continue when its instance stops. It is then cancelled, and starts again elsewhere
+  /// without using up an attempt. If you raise this, also give the process more time before it is killed.
   std::chrono::milliseconds drain_timeout = std::chrono::seconds(3);
   /// The limit for runs that are running or waiting; further ones are skipped. At most 1,000.
   int max_open_runs = 100;
@@ -96,7 +104,8 @@ struct Run {
   bool manual = false;
 };
 
-/// Runs on a worker of the service. Pass long computations to blocking(), or the instance cannot renew its lease.
+/// Runs on a worker of the service. Cancellation takes effect when it next waits. A call of blocking() cannot be
+/// cancelled, so the instance keeps the run until that returns.
 using Handler = std::function<Task<>(Run)>;
 
 }  // namespace skerry::schedule

@@ -88,8 +88,7 @@ class CentreCommand {
     co_await platform::check_replacement(stored, document);
     if (!stored.name.empty() && arguments_.assignments.empty()) {
       config::Document replaced = stored.document;
-      const Result<std::string> served = co_await admin_.check(replaced).result();
-      report_removed_fields(served.value_or(""), value);
+      report_removed_fields(admin_.check(replaced).value_or(""), value);
     }
     if (arguments_.dry_run) co_return print("value", to_json(value), "the syntax is valid\n");
     if (!stored.name.empty() && stored.document == document)

@@ -38,7 +38,7 @@ Result<std::string> prepare_document(Document& document, const boost::json::valu
 Result<> refuse_unknown_fields(std::string_view section, const std::vector<std::string>& schemas) {
   std::vector<boost::json::value> parsed;
   for (const std::string& schema : schemas) {
-    Result<boost::json::value> one = parse_schema(schema);
+    Result<boost::json::value> one = parse_json_value(schema);
     if (!one) return fail(std::move(one));
     parsed.push_back(*std::move(one));
   }

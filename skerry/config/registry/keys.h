@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The registry keys that accompany a document; docs/build/configuration.md describes their values. None of them is
+// The registry keys that accompany a document; docs/reference/configuration.md describes their values. None of them is
 // below kConfigRoot, so programs that list or watch documents do not see them.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The registry in etcd. docs/operate/discovery.md describes the keys.
+// The registry in etcd. docs/reference/discovery.md describes the keys.
 #pragma once
 
 #include <memory>

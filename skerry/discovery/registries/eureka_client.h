@@ -16,7 +16,7 @@
 
 namespace skerry::discovery {
 
-/// What a eureka:// URL says. docs/operate/discovery.md explains the parameters.
+/// What a eureka:// URL says. docs/reference/discovery.md explains the parameters.
 struct EurekaSettings {
   std::vector<net::HostPort> servers;
   std::string path;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a nacos:// or nacos+https:// URL says. docs/operate/discovery.md explains the parameters.
+// What a nacos:// or nacos+https:// URL says. docs/reference/discovery.md explains the parameters.
 #pragma once
 
 #include <chrono>

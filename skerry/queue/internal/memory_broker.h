@@ -20,6 +20,7 @@ struct MemoryLanes;
 class MemoryBroker final : public Broker {
  public:
   Task<> close() override { co_return; }
+  std::unique_ptr<Storage> storage(const std::string& name, QueueOptions options) override;
 
   /// Returns nullopt if no queue has this name.
   std::optional<QueueOptions> options_of(const std::string& name);
@@ -33,7 +34,6 @@ class MemoryBroker final : public Broker {
   Task<std::chrono::milliseconds> idle_time();
 
  private:
-  std::unique_ptr<Storage> storage(const std::string& name, QueueOptions options) override;
   MemoryLanes& lanes_named(const std::string& name);
 
   std::mutex mutex_;
