@@ -81,6 +81,9 @@ class DeadLetters {
   /// letter is reread from its original topic. Errors: NOT_FOUND; FAILED_PRECONDITION if the letter is already
   /// resolved, was overtaken, or is truncated and the original is gone, in which case the letters of other keys are
   /// sent all the same; ABORTED if another call is sending the same letters.
+  ///
+  /// A key that added partitions have moved is followed, if the producers' partitioner is a known one. Its letters are
+  /// refused while its former partition has unfinished events of it. The retry topic's size limit is raised as needed.
   Task<std::size_t> redrive(std::string topic, std::string group, DeadLetterSelection selection);
   /// Marks the selected letters as resolved and returns their number. Subscribers that hold the key are notified
   /// through the retry topic. Errors: see redrive().

@@ -62,6 +62,7 @@ struct RetryPolicy {
 };
 
 /// How the events of one aggregate (a source and a subject) are ordered, on top of Kafka's order within a partition.
+/// An event without a subject has its key as the subject.
 enum class Ordering : std::uint8_t {
   /// In arrival order, one at a time per key.
   kAsReceived,
@@ -77,7 +78,9 @@ enum class AfterDeadLetter : std::uint8_t {
   /// They are handled normally.
   kGoOn,
   /// They also become dead letters, without being handled, until all the key's dead letters are redriven or discarded.
-  /// This preserves their order.
+  /// This preserves their order: a redriven letter dies again while an earlier one of its key is unresolved. Redriving
+  /// all letters also handles those that die meanwhile, from copies of the key's latest 10,000 events. Needs a
+  /// database.
   kHoldKey,
 };
 
@@ -89,6 +92,8 @@ enum class OnReplay : std::uint8_t {
   /// Skips them. The replay handles only what the inbox does not know.
   kSkipHandled,
   /// Runs the handler again, with EventContext::is_replay(). What it publishes, schedules or cancels is dropped.
+  /// Its calls, which carry the baggage entry `skerry.replay`, and its sagas and tasks happen again. Repeats follow the
+  /// order of the partition, whatever the Ordering.
   kHandleAgain,
   /// Runs the handler again and publishes its events too.
   kHandleAndPublishAgain,
@@ -112,12 +117,16 @@ struct SubscribeOptions {
   std::optional<bool> accept_plain_records = {};
   /// Whether an event that keeps failing for a second leaves its partition and waits in the database, with the later
   /// events of its key behind it. Otherwise it waits in memory and holds back the partition's committed offset.
+  /// Attempts, delays and unavailable_timeout then outlast restarts, and delays are rounded up to a second. Each event
+  /// costs one more read, and the consumer lag leaves queued events out. An instance without the option still drains a
+  /// queue that it finds at its start.
   bool retry_queue = false;
   /// A partition is paused while this many of its events are in the retry queue.
   std::size_t max_queued_retries = 100'000;
   OnReplay on_replay = OnReplay::kSkipHandled;
   /// The isolation level of the transaction that a handler is given. The default is the database's. At every level, an
-  /// event takes effect once and its key keeps its order.
+  /// event takes effect once and its key keeps its order. While serializable handlers abort each other, the group
+  /// runs fewer of them at once; with kReadCommitted, they wait for each other's locks instead.
   std::optional<sql::Isolation> isolation = {};
 
   friend bool operator==(const SubscribeOptions&, const SubscribeOptions&) = default;
@@ -178,6 +187,7 @@ struct BatchItem {
 
 /// A handler `Task<>(Batch<T>)` or `Task<>(Batch<T>, sql::Transaction&)` gets the events that have arrived during its
 /// last call: at most one of each key, and up to BusOptions::max_parallel. If it fails, it gets each of them alone.
+/// A lone event does not wait. A batch joins the trace of one of its events, and passes on no baggage.
 template <class T>
 using Batch = std::vector<BatchItem<T>>;
 
