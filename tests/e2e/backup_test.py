@@ -252,8 +252,8 @@ class Contents(WithFolders):
             with self.system(**sections, **more):
                 return re.findall(r"(\S+) is not in the backup; name it in backup.include", self.back_up())
 
-        self.assertEqual(missing(), [f"{self.folder}/certificates", f"{self.folder}/instance/app.db"])
-        self.assertEqual(missing(edition=2027, backup={"directory": "other", "include": "instance"}), [])
+        self.assertEqual(missing(), [f"{self.folder}/instance/app.db"])
+        self.assertEqual(missing(backup={"directory": "other", "include": "instance"}), [])
         saved = os.listdir(f"{self.taken()[-1]}/data/elsewhere{self.folder}")
         self.assertEqual(set(saved), {"certificates", "instance"})
 
@@ -374,7 +374,7 @@ class UnderTheUnit(WithFolders):
             self.back_up()
             running.etcdctl(unit.endpoints["etcd"], "put", "key", "later")
         first, = self.taken()
-        unit.follow("backups.md", "### Under systemd")
+        unit.follow("backups.md", "## Restore on the same server")
         self.assertTrue(self.data.is_symlink())
         with dynamic_user.Unit(self.project(), programs, lib) as unit:
             self.assertIn("saved", running.etcdctl(unit.endpoints["etcd"], "get", "key"))

@@ -57,7 +57,7 @@ class Versions(Trials):
 
 class Folders(Versions):
     def test_a_folder_is_stored_whole_and_shares_what_has_not_changed(self):
-        self.launch(PLAIN, edition=2027)
+        self.launch(PLAIN)
         first = self.build("first")
         (first / ODD_NAME).write_text("odd")
         (first / "relative").symlink_to("lib/model")
@@ -82,7 +82,7 @@ class Folders(Versions):
         self.assertEqual(self.place(), self.folder)
 
     def test_a_bad_folder_is_rolled_back_and_a_good_one_fails_no_request(self):
-        self.launch(PLAIN | {"restart_order": "start_first"}, edition=2027)
+        self.launch(PLAIN | {"restart_order": "start_first"})
         with self.load("web") as statuses:
             self.assertNotIn("unverified", self.ctl("release", "web", self.build("good"), *QUICK))
             self.ctl("upgrade")
@@ -152,7 +152,7 @@ class Folders(Versions):
         self.wait_for_cause("release/files/web", str(upload))
 
     def test_a_restore_brings_back_the_folders_with_their_settings(self):
-        self.launch(PLAIN, edition=2027)
+        self.launch(PLAIN)
         for name in ("first", "second"):
             build = self.build(name)
             (build / ODD_NAME).write_text("odd")

@@ -23,8 +23,8 @@ class WithData(Project):
         self.data, self.backups = self.folder / "data", self.folder / "backups"
         self.file = self.data / "services/web/web.db"
 
-    def launch(self, command="run", edition="2027"):
-        self.start(command, data=self.data, SKERRY_EDITION=edition)
+    def launch(self, command="run"):
+        self.start(command, data=self.data)
 
     def run_once(self, *words):
         self.launch(*words)
@@ -32,8 +32,7 @@ class WithData(Project):
         return self.dev.output()
 
     def refusal(self, *options):
-        system = Running(self.folder / "skerry.yaml", EndToEnd.binaries, options, self.data,
-                         {"SKERRY_EDITION": "2027"}, "run").start()
+        system = Running(self.folder / "skerry.yaml", EndToEnd.binaries, options, self.data, command="run").start()
         with system.process:
             system.process.wait_for("skerry confirm --data")
             self.assertEqual(system.process.wait(LIMIT_SECONDS), 1)
@@ -200,7 +199,7 @@ class Stores(WithData):
         self.assertIn("the broker changes from kafka/log to Kafka", self.refusal("--kafka", free_address()))
         self.assertIn("the registry changes", self.refusal("--etcd", "http://" + free_address()))
         self.save(app("extra"))
-        self.assertIn("renamed without its folder", self.refusal())
+        self.assertIn("give it `data_name: web`", self.refusal())
         self.save(WEB | {"env": {"SKERRY_DATA": "other"}})
         self.assertIn("the folder of web changes", self.refusal())
         self.save(WEB)
@@ -242,7 +241,8 @@ class Stores(WithData):
         self.back_up()
         self.save(WEB)
         self.assertRegex(self.refusal(), "real.db is no longer used.*changes from a server")
-        self.assertIn("changes from a server", self.run_once("run", "none"))
+        self.confirm()
+        self.assertIn("changes from a server", self.run_once())
         self.assertIn("removed the expired backup", self.back_up())
 
     def test_an_empty_system_displaces_no_backup(self):
@@ -259,10 +259,58 @@ class Stores(WithData):
         skerry("restore", self.backups, "--data", self.data)
         self.run_once()
         shutil.rmtree(self.data)
-        self.launch(edition="none")
+        self.refusal()
+        self.confirm()
+        self.launch()
         self.dev.process.wait_for("are of other data")
         self.assertEqual(len(list(self.backups.rglob("web.db"))), 1)
         self.assertIn("started anew", skerry("restore", self.backups, "--data", self.folder / "restored", code=1))
+
+
+class Renaming(WithData):
+    def rename(self, column, **sections):
+        """`column` reads one of a table in the database of the service named `first`."""
+        publisher = {"name": "moody", "program": "e2e-moody"}
+        listener = {"name": "listener", "program": "e2e-moody", "env": {"LISTENS": "1"}}
+        # These variables stand in for a program that was built with that name.
+        first = {"name": "first", "env": {"LISTENS": "1", "SKERRY_DATA_NAME": "first", "SKERRY_REGISTER_AS": "first"}}
+        self.save(publisher, listener | first, **sections)
+        self.launch()
+        self.dev.request("POST", "/moody", {"key": "before"})
+        wait_until("the first event", lambda: column("key", "seen") == ["before"])
+        self.assertEqual(self.dev.stop(), 0)
+
+        self.save(publisher, listener, **sections)
+        self.assertRegex(self.refusal(), "first leaves the project and listener joins it.*`data_name: first`")
+        self.save(publisher, listener | {"data_name": "first"}, **sections)
+        self.launch()
+        self.dev.request("POST", "/moody", {"key": "later"})
+        wait_until("the second event", lambda: "later" in column("key", "seen"))
+        self.assertEqual(sorted(column("key", "seen")), ["before", "later"])
+        self.assertNotIn("registered as", self.dev.output())
+        self.assertEqual(set(column("consumer", "skerry_inbox")), {"first"})
+        self.assertFalse((self.data / "services/listener").exists())
+
+    def test_a_renamed_service_keeps_its_file_and_handles_no_event_again(self):
+        def column(name, table):
+            with contextlib.closing(sqlite3.connect(self.data / "services/first/first.db", timeout=30)) as database:
+                return [value for value, in database.execute(f"select {name} from {table}")]
+
+        self.rename(column)
+
+    def test_a_renamed_service_keeps_its_schema(self):
+        server = self.enterContext(postgres_server.PostgresServer())
+
+        def column(name, table):
+            query = [postgres_server.PROGRAMS / "psql", "-XAtc", f"select {name} from first.{table}", server.url]
+            return subprocess.check_output(query, text=True, timeout=LIMIT_SECONDS).split()
+
+        self.rename(column, platform={"database": server.url})
+
+    def test_two_services_cannot_have_one_data_name(self):
+        for others in ([app("extra")], [app("other", data_name="extra")]):
+            self.save(app("web", data_name="extra"), *others)
+            self.assertRegex(skerry("check", self.folder / "skerry.yaml", code=2), "data_name.*uses that name")
 
 
 class Releases(WithData):

@@ -160,7 +160,7 @@ class Systems(WithTargets):
         self.assertIn("already holds data", self.migrate("--kafka", kafka, code=1))
 
     def test_a_system_with_credentials_starts_on_the_new_engines_without_a_confirmation(self) -> None:
-        self.project.write_text("edition: 2027\nservices: [{name: todo, program: todo}]\n"
+        self.project.write_text("services: [{name: todo, program: todo}]\n"
                                 "gateway: {routes: [{path_prefix: /, service: todo}]}\n")
         with self.system("run") as system:
             self.assertLess(system.request("POST", "/todos", {"owner": "Ada", "title": "milk"}).status, 300)
@@ -434,17 +434,17 @@ class Refusals(WithTargets):
         migrating = self.project.read_text()
         serving = "services: [{name: back, command: [sleep, '600'], health_check: none}]\n"
         self.project.write_text(serving)
-        with self.system(SKERRY_EDITION="2027"):
+        with self.system():
             pass
         self.project.write_text(migrating)
         output = self.migrate("--database", self.postgres.url, "--skip-table", "back.search",
                               "--kafka", self.start_kafka(), "--etcd", self.start_etcd())
         self.project.write_text(serving)
         self.follow_last_line(output)
-        with self.system(SKERRY_EDITION="2027"):
+        with self.system():
             pass
         self.project.write_text(serving)
-        with self.system(SKERRY_EDITION="2027").start().process as refused:
+        with self.system().start().process as refused:
             refused.wait_for("changes from PostgreSQL.*skerry confirm")
 
     def test_wrong_arguments_and_unreachable_targets(self) -> None:

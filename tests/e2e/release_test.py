@@ -15,7 +15,6 @@ import threading
 
 from projects import Project
 from running import ROOT, EndToEnd, main, wait_until
-from supervision import app
 
 # A busy machine makes no request this slow, but the mood "slow" does.
 PATIENT = ("--fast-enough", "1s")
@@ -155,7 +154,7 @@ class Bad(Releases):
         with self.no_request_fails("/moody"):
             shown = self.ctl("release", "moody", self.version("misspelt"), *ENDLESS, code=1)
             self.assertRegex(shown, r"(?s)tabel.*rolled back: its migrations exited with code 1")
-            dying = self.version("dying", '[ "$1" = --instance ] && echo "error: no licence" && exit 3')
+            dying = self.version("dying", '[ $# = 0 ] && echo "error: no licence" && exit 3')
             self.assertRegex(self.ctl("release", "moody", dying, *ENDLESS, code=1), "exited with code 3.*no licence")
             self.assertIn("registers as hello", self.ctl("release", "moody", EndToEnd.binaries / "hello", code=1))
             self.assertIn("9999 were asked for",
@@ -228,15 +227,14 @@ class Bad(Releases):
         self.assertEqual(self.states(), {1: "replaced", 2: "rolled_back", 3: "rolled_back", 4: "current"})
 
     def test_what_cannot_work_is_refused_and_changes_nothing(self):
-        self.launch(MOODY, app("web", restart_order="stop_first"), {"name": "extra", "command": "sleep 1000",
-                                                                    "health_check": "none"})
+        self.launch(MOODY, {"name": "extra", "command": "sleep 1000", "health_check": "none"})
         (self.folder / "notes.txt").write_text("remember the milk")
         good = self.version("new")
         unlinked = self.version("unlinked", "echo 'libx.so: cannot open shared object file'; exit 127")
         for service, program, cause in (("moody", self.folder / "notes.txt", "neither a Linux executable"),
                                         ("moody", self.folder / "missing", "No such file"),
                                         ("moody", unlinked, "libx.so"), ("nobody", good, "there is no service"),
-                                        ("web", good, "restart_order"), ("extra", good, "path of a program")):
+                                        ("extra", good, "path of a program")):
             self.assertIn(cause, self.ctl("release", service, program, code=1))
         shutil.copy(good, self.folder / "moody")
         self.assertIn("none to return to", self.ctl("release", "moody", good, code=1))

@@ -183,6 +183,16 @@ class Faults(WithRepository):
         self.take_and_send()
         max(self.repository.glob("data/*/*"), key=lambda pack: pack.stat().st_size).unlink()
         self.assertIn("run restic check", self.fetch(code=1))
+        self.back_up()
+        self.assertRegex(self.send("--keep", "1", code=1), "may not be restorable.*run restic check")
+        self.assertEqual(len(sent()), 2)
+
+    def test_the_name_of_a_new_host_hides_no_backup(self):
+        name = self.take_and_send()
+        # As restic does from 0.17 on.
+        with self.restic_through('[ "$1" != snapshots ] || set -- "$@" ${RESTIC_HOST:+--host $RESTIC_HOST}\n'
+                                 'exec $RESTIC "$@"'), variables(RESTIC_HOST="replacement"):
+            self.assertEqual(sent(), [name])
 
     def test_an_incomplete_snapshot_does_not_count_and_a_slow_upload_is_no_stall(self):
         (self.service / "large").write_bytes(os.urandom(3_000_000))
@@ -237,7 +247,7 @@ class Schedule(WithRepository):
     def test_a_failure_reaches_the_receiver_and_ends_with_the_right_password(self):
         receiver = self.enterContext(MockReceiver())
         alerts = {"receivers": [{"name": "team", "webhook_configs": [{"url": receiver.url + "/team"}]}],
-                  "problems": {"enabled": True, "for": "1s", "notice_for": "3s", "interval": "200ms"}}
+                  "problems": {"for": "1s", "notice_for": "3s", "interval": "200ms"}}
         (self.folder / "password").write_text(LOGIN)
         with self.scheduled("@every 2s", alerts, password="file:password", keep=1) as system:
             wait_until("the message", lambda: "wrong password" in str(receiver.posts))
@@ -250,11 +260,22 @@ class Schedule(WithRepository):
             self.assertNotIn(secret, system.output() + shown + str(receiver.posts))
 
     def test_a_start_sends_the_latest_backup_without_taking_another(self):
+        with self.system():
+            pass
         with self.scheduled("0 0 29 2 *", repository="unmounted") as system:
             system.process.wait_for("was not sent.*restic init")
         with self.scheduled("0 0 29 2 *") as system:
             system.process.wait_for(f"sent {self.taken()[0].name}")
         self.assertEqual(len(self.taken()), 1)
+
+    def test_an_empty_system_does_not_start_while_its_repository_cannot_be_read(self):
+        shutil.rmtree(self.data)
+        with self.scheduled("0 0 29 2 *", repository="unmounted").start().process as refused:
+            self.assertEqual(refused.wait(LIMIT_SECONDS), 1)
+            self.assertRegex(refused.output(), "(?s)restic init.*is empty, and its backups cannot be read")
+        skerry("confirm", "--data", self.data)
+        with self.scheduled("0 0 29 2 *", repository="unmounted") as system:
+            system.process.wait_for("was not sent")
 
     def test_a_backup_that_hangs_is_overdue_and_ends_with_the_system(self):
         with self.scheduled("@every 1s", repository=self.silent_server(), password=PASSWORD) as system:
@@ -307,7 +328,7 @@ class LostMachine(buyers.SteadyBuyers):
         if self.MODE != "events":
             shutil.rmtree(lib)
         unit = Unit(project, programs, lib)
-        self.assertIn("registry, broker, 6 databases", unit.follow("backups-restic.md", "## Restoring"))
+        self.assertIn("registry, broker, 6 databases", unit.follow("backups.md", "## Restore on a new server"))
         with unit as self.shop:
             books.wait_until_they_add_up(unit.data, self.SETTLING_SECONDS)
             self.assertEqual(acknowledged - set(books.completed(unit.data)), set())

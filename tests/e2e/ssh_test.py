@@ -202,7 +202,7 @@ class Pages(Standalone):
         self.laptop = self.folder / "laptop"
         self.built = self.laptop / "build/release/todo"
         write_script(self.built, f'exec {binary("hello")} "$@"')
-        self.project = {"edition": 2027, "gateway": {"routes": [{"path_prefix": "/hello", "service": "todo"}]},
+        self.project = {"gateway": {"routes": [{"path_prefix": "/hello", "service": "todo"}]},
                         "services": [{"name": "todo", "program": "build/todo", "min_healthy_time": "0s",
                                       "env": {"SKERRY_REGISTER_AS": "todo"}}]}
         write_script(self.logins.folder / "bin/skerry", '[ "$2" = release ] && set -- "$@" --step-duration 0s\n'

@@ -36,8 +36,7 @@ class External(unittest.TestCase):
         with project.open("a") as file:
             file.write(f'platform: {{database: "{server.url}", kafka: "{self.kafka.address}"}}\n')
         books.SERVERS[self.data] = server
-        return running.Running(project, running.EndToEnd.binaries, data=self.data,
-                               environment={"SKERRY_EDITION": "2027"})
+        return running.Running(project, running.EndToEnd.binaries, data=self.data)
 
     def script(self, text, server):
         path = f"{running.EndToEnd.binaries.resolve()}:{postgres_server.PROGRAMS}:{os.environ['PATH']}"

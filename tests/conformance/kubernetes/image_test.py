@@ -71,12 +71,15 @@ class Images(standalone.Standalone):
     def test_wrong_arguments_are_refused(self):
         (self.folder / "loop").mkdir()
         (self.folder / "loop/again").symlink_to(".")
+        (self.folder / "app").mkdir()
+        (self.folder / "app/.env").write_text("KEY=1")
         for expected, words in (("is a command", "web"), ("no service", "c"), ("lower case", "a --image A"),
                                 ("{name}", "a b --image x"), ("SOURCE:/PATH", "a --copy b"),
                                 ("SOURCE:/PATH", "a --copy b:/etc"), ("absent", "a --copy absent:/x"),
                                 ("symbolic links", "a --copy loop:/x"), ("hide", "a --copy b:/data/b"),
                                 ("b/out", "a --output b/out"), ("earlier ones", "a --copy .:/app"),
-                                ("deleted file", "a --copy b:/srv/.wh.b"), ("program", "a --copy b:/usr/bin/a")):
+                                ("deleted file", "a --copy b:/srv/.wh.b"), ("program", "a --copy b:/usr/bin/a"),
+                                ("could read /srv/.env", "a --copy app:/srv")):
             self.assert_refused(expected, *words.split())
 
 

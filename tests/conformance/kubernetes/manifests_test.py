@@ -137,12 +137,13 @@ services: [{name: a, program: e2e-jobs, scale: {lag: {topic: t}}},
             self.assertNotIn("fieldRef", str(deployed.container("Service", name)))
         self.assertEqual(deployed.find("KafkaSource", "shop-payments")["spec"]["topics"], ["shop.payments"])
         self.assertEqual(deployed.find("Trigger", "risk-shop-payments")["spec"]["subscriber"]["ref"]["name"], "risk")
-        (welcome,) = (one for one in deployed.objects if one["spec" if "spec" in one else "data"].get("filters"))
+        (welcome,) = (one for one in deployed.objects if one.get("spec", {}).get("filters"))
         self.assertEqual(welcome["spec"]["filters"],
                          [{"any": [{"exact": {"type": "user.created"}}, {"prefix": {"type": "user.invited."}}]}])
         gateway = yaml.safe_load(deployed.find("ConfigMap", "skerry-gateway")["data"]["skerry.yaml"])["gateway"]
         self.assertEqual(gateway["routes"][1],
-                         {"path_prefix": "/api", "url": "http://echo.shop.svc", "protocol": "http2"})
+                         {"path_prefix": "/api", "url": "http://echo.shop.svc", "protocol": "http2",
+                          "preserve_host": "false"})
 
     def test_mutual_tls_uses_cert_manager(self) -> None:
         deployed = Deployed(PROJECT, MTLS="true")
@@ -243,7 +244,7 @@ services: [{name: sso, command: x, port: 3000}, {name: user, program: x}, {name:
                                   ("http://scaled", "http://scaled.default.svc"), ("http://user/a", None),
                                   ("https://sso.example/a", None), ("http://127.0.0.1:8080/a", None), ("${URL}", None)):
             auth = """{a: {jwt: {issuer: 'http://sso', jwks_url: 'HERE'}}, b: {forward: {url: 'HERE'}},
-                       c: {introspection: {url: 'HERE', client_id: a, client_secret: b}}}"""
+                       c: {introspection: {url: 'HERE', client_id: a, client_secret: '${B}'}}}"""
             deployed = self.deploy(f"gateway: {{auth: {auth.replace('HERE', written)}}}" + self.LOCAL_SERVICES,
                                    "--knative")
             self.assertEqual(deployed.project("skerry-gateway")["gateway"]["auth"],
@@ -261,7 +262,7 @@ services: [{name: sso, command: x, port: 3000}, {name: user, program: x}, {name:
 
     def test_other_loopback_addresses_lead_to_their_service_or_cause_a_warning(self) -> None:
         text = """
-platform: {redis: 'redis://:hunter2@localhost'}
+platform: {redis: 'redis://hunter2@localhost'}
 gateway:
   upstreams: {'http://127.0.0.1:3001': {connect_timeout: 1s}}
   routes: [{path: /a, url: 'http://127.0.0.1:3001', preserve_host: true}, {path: /b, url: 'http://127.0.0.1:4000'}]
@@ -309,14 +310,15 @@ gateway:
 
     def test_a_command_that_hangs_is_restarted_on_request(self) -> None:
         deployed = self.deploy("services: [{name: a, command: x, health_check: 'http:/up', unresponsive_timeout: 1m},"
-                               " {name: b, command: x, restart_order: stop_first}]")
+                               " {name: b, command: x, restart_order: stop_first, unresponsive_timeout: 0s}]")
         probe = deployed.container("Deployment", "a")["livenessProbe"]
         self.assertEqual((probe["httpGet"]["path"], probe["periodSeconds"], probe["failureThreshold"]), ("/up", 10, 7))
         self.assertNotIn("livenessProbe", deployed.container("Deployment", "b"))
         self.assertIn("b starts a new pod before an old one stops", deployed.done.stderr)
 
     def test_a_new_pod_stays_healthy_before_an_old_one_stops(self) -> None:
-        deployed = self.deploy("services: [{name: a, command: x, min_healthy_time: 20m}, {name: b, command: x}]")
+        deployed = self.deploy("services: [{name: a, command: x, min_healthy_time: 20m},"
+                               " {name: b, command: x, min_healthy_time: 0s}]")
         spec = deployed.find("Deployment", "a")["spec"]
         self.assertEqual((spec["minReadySeconds"], spec["progressDeadlineSeconds"]), (1200, 1800))
         self.assertNotIn("minReadySeconds", deployed.find("Deployment", "b")["spec"])
@@ -392,7 +394,7 @@ gateway:
         def local(text: str) -> str:
             text = re.sub(r"0\.0\.0\.0|skerry-\w+\.default\.svc", "127.0.0.1", text)
             text = re.sub(r"(?<=127\.0\.0\.1:)\d+", lambda match: str(own[match[0]]), text)
-            return re.sub(r"/etc/skerry|/data", str(folder), text)
+            return re.sub(r"/etc/skerry|/data|^/tmp$", str(folder), text)
 
         container = deployed.container(kind, name)
         variables = deployed.environment(kind, name) if "env" in container else {}

@@ -27,11 +27,64 @@ def jobs_in(objects):
 
 
 class Settings(Deploying):
-    def test_without_the_section_nothing_is_added(self):
-        for text in ("", "kubernetes: false\n"):
-            deployed = self.deploy(text + "services: [{name: a, program: x}]")
-            self.assertIsNotNone(deployed.find("Deployment", "a"))
-            self.assertNotRegex(deployed.done.stdout, "Account|Policy|Budget|dashboard|readOnly|OTEL_LOGS|affinity")
+    def test_the_protections_need_no_section_and_cannot_be_turned_off_as_a_whole(self):
+        project = "services: [{name: a, program: x}]"
+        deployed = self.deploy(project)
+        for kind, name in (("ServiceAccount", "a"), ("NetworkPolicy", "skerry"), ("PodDisruptionBudget", "a")):
+            self.assertIsNotNone(deployed.find(kind, name))
+        self.assertEqual(self.deploy("kubernetes: true\n" + project).objects, deployed.objects)
+        self.assert_refused("kubernetes: false\n" + project, "expected a mapping")
+
+    def test_images_of_the_previous_release_keep_their_behaviour(self):
+        project = "services: [{name: a, program: x}]"
+        self.assertEqual(self.deploy(project).environment("Deployment", "a")["SKERRY_EDITION"], "2027")
+        self.assert_refused(project, "CHANGELOG", "--env", "SKERRY_EDITION=none")
+
+    def test_a_pod_has_a_data_directory_only_on_a_volume_that_outlasts_it(self):
+        project = "platform: {database: 'postgres://db'}\nkubernetes: {pods: {%s}}\nservices: [{name: a, %s}]"
+        for entry, options in (("program: x", ()), ("command: x, sidecar: true", ()),
+                               ("program: x, scale: {max: 2}", ("--knative",))):
+            deployed = self.deploy(project % ("", entry), *options)
+            pod = ("Service" if options else "Deployment", "a")
+            self.assertEqual([one["mountPath"] for one in deployed.container(*pod)["volumeMounts"]], ["/tmp"])
+            found = deployed.environment(*pod)
+            self.assertEqual((found["SKERRY_DATA"], found["SKERRY_CACHE_DIRECTORY"]), ("/no-volume", "/tmp"))
+        for entry, claim in (("program: x", "a"), ("command: x", "a"), ("program: x, data_name: first", "first")):
+            deployed = self.deploy(project % ("a: {volume: true}", entry))
+            self.assertIsNotNone(deployed.find("PersistentVolumeClaim", claim))
+            self.assertIn({"name": "data", "persistentVolumeClaim": {"claimName": claim}},
+                          deployed.find("Deployment", "a")["spec"]["template"]["spec"]["volumes"])
+            self.assertEqual(deployed.environment("Deployment", "a")["SKERRY_DATA"], "/data")
+        self.assert_refused(project % ("a: {volume: true}", "program: x, instances: 2"), "cannot share a volume")
+
+    def test_a_secret_that_is_written_out_is_refused_wherever_it_stands(self):
+        for text, name in (("platform: {redis: 'redis://:hunter2@r'}", "redis"),
+                           ("platform: {kafka: {brokers: 'b:1', properties: {sasl.password: hunter2}}}",
+                            "sasl.password"),
+                           ("services: [{name: a, command: x, env: [API_KEY=hunter2]}]", "API_KEY"),
+                           ("services: [{name: a, program: x, config: {bank: {token: hunter2}}}]", "token"),
+                           ("services: [{name: a, command: [x, '--password=hunter2']}]", "command"),
+                           ("kubernetes: {env: {SKERRY_ETCD_USER: 'root:hunter2'}}", "SKERRY_ETCD_USER"),
+                           ("gateway: {auth: {a: {introspection: {url: 'https://a', client_id: a, "
+                            "client_secret: hunter2}}}}", "client_secret")):
+            self.assert_refused(text, f"--not-secret {name}")
+            self.assertIn("hunter2", self.deploy(text, "--not-secret", name).done.stdout)
+        self.assert_refused("services: []", "--env.API_KEY looks like a secret", "--env", "API_KEY=hunter2")
+
+    def test_knative_gives_a_request_the_time_of_its_route_and_its_own_limits_are_named(self):
+        deployed = self.deploy("""
+gateway: {routes: [{path: /a, service: a, deadline: 20m}, {path: /b, service: b}]}
+services: [{name: a, program: x, scale: {max: 2}}, {name: b, program: x, scale: {max: 2, concurrency: 2000}}]""",
+                               "--knative")
+        specs = [deployed.find("Service", name)["spec"]["template"]["spec"] for name in "ab"]
+        self.assertEqual([(one["timeoutSeconds"], one["responseStartTimeoutSeconds"]) for one in specs],
+                         [(1200, 1200), (600, 600)])
+        self.assertEqual(re.findall(r"Knative refuses (?:the concurrency of )?(.) unless you raise its (\w+)",
+                                    deployed.done.stderr), [("a", "max"), ("b", "container")])
+
+    def test_a_word_of_a_command_may_have_the_port_and_a_secret(self):
+        deployed = self.deploy("services: [{name: a, command: [x, '${PORT}/${TOKEN}/$${PORT}']}]")
+        self.assertEqual(deployed.container("Deployment", "a")["command"], ["x", "8080/$(SECRET_TOKEN)/$${PORT}"])
 
     def test_limits_and_requests_become_resources(self):
         deployed = self.deploy("""
@@ -62,13 +115,13 @@ services: [{name: a, program: x}, {name: b, command: x}]""")
         (self.folder / "skerry.bare.yaml").write_text("""
 kubernetes: {service_accounts: false, network_policies: false, dashboard: false, gateway_instances: 3,
              pods: {a: {read_only_root: false}}}""")
-        deployed = self.deploy("kubernetes: true\nservices: [{name: a, command: x}]", SKERRY_OVERLAY="bare")
+        deployed = self.deploy("services: [{name: a, command: x}]", SKERRY_OVERLAY="bare")
         self.assertFalse(deployed.container("Deployment", "a")["securityContext"]["readOnlyRootFilesystem"])
         self.assertEqual(deployed.find("Deployment", "skerry-gateway")["spec"]["replicas"], 3)
         self.assertNotRegex(deployed.done.stdout, "ServiceAccount|NetworkPolicy|dashboard")
 
     def test_the_files_of_the_collector_and_the_dashboard_keep_what_the_project_says(self):
-        deployed = self.deploy("kubernetes: true\ntelemetry: {metrics: {scrape: {targets: {job: own, url: 'a:1'}}}}\n"
+        deployed = self.deploy("telemetry: {metrics: {scrape: {targets: {job: own, url: 'a:1'}}}}\n"
                                "services: [{name: a, program: x, scale: {lag: {topic: t, group: g}}}]")
         targets = deployed.project("skerry-collector")["telemetry"]["metrics"]["scrape"]["targets"]
         self.assertEqual([one["job"] for one in targets], ["own", "etcd", "kafka", "gateway", "dashboard"])
@@ -93,9 +146,9 @@ kubernetes: {service_accounts: false, network_policies: false, dashboard: false,
         self.assertEqual(deployed.find("ConfigMap", "skerry-jobs")["data"], jobs_in(deployed.objects))
 
     def test_a_removed_service_keeps_a_network_policy(self):
-        labels = self.deploy("kubernetes: true\nservices: [{name: old, command: x}]").find(
+        labels = self.deploy("services: [{name: old, command: x}]").find(
             "Deployment", "old")["spec"]["template"]["metadata"]["labels"]
-        later = self.deploy("kubernetes: true\nservices: [{name: new, command: x}]")
+        later = self.deploy("services: [{name: new, command: x}]")
         (rule,) = later.find("NetworkPolicy", "skerry-former")["spec"]["podSelector"]["matchExpressions"]
         self.assertIn(labels[rule["key"]], rule["values"])
 
@@ -132,9 +185,8 @@ kubernetes: {service_accounts: false, network_policies: false, dashboard: false,
 
     def test_names_and_sizes_that_the_cluster_would_misread_are_refused(self):
         for name in ("skerry", "kubernetes", "default"):
-            self.assert_refused(f"kubernetes: true\nservices: [{{name: {name}, command: x}}]", "has that name")
+            self.assert_refused(f"services: [{{name: {name}, command: x}}]", "has that name")
         self.assert_refused("services: []", "such as 10Gi", "--volume-size", "10GiB")
-        self.assertIn("password of platform.redis", self.deploy("platform: {redis: 'redis://:a@r'}").done.stderr)
 
     def test_an_env_file_reaches_only_its_secret(self):
         text = "services: [{name: a, command: x, env_file: a.env, env: {OWN: x}}]"
@@ -148,7 +200,7 @@ kubernetes: {service_accounts: false, network_policies: false, dashboard: false,
         self.assert_refused(text, "sets SKERRY_KAFKA", "--env-secrets")
 
     def test_what_has_no_effect_is_refused_or_reported(self):
-        for section, expected in (("", "expected true"), ("{ipv4: true}", "unknown field"),
+        for section, expected in (("", "expected a mapping"), ("{ipv4: true}", "unknown field"),
                                   ("{pods: {ordr: {}}}", "did you mean order"),
                                   ("{pods: {order: {migration_job: true}}}", "SQLite"),
                                   ("{pods: {skerry-etcd: {migration_job: true}}}", "only to a program"),
@@ -188,7 +240,7 @@ class Chart(Deploying):
 
         whole = PROJECT.read_text()
         for text, options, mtls in ((JOBS, ["--platform-image", "other:1"], ""), (whole, [], "true"),
-                                    (whole + "kubernetes: true", ["--knative"], "false")):
+                                    (whole, ["--knative"], "false")):
             done = self.deploy(text, "--chart", f"{self.folder}/shop/", *options, MTLS=mtls).done
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual((lint := self.helm("lint", "--strict", "shop")).returncode, 0, lint.stdout)
