@@ -15,7 +15,7 @@ struct Parcel {
   /// The first attempt fails, and the next is in an hour.
   bool fails_once = false;
   /// Becomes a dead letter with this error.
-  std::string refusal = {};
+  std::optional<std::string> refusal;
 };
 BOOST_DESCRIBE_STRUCT(Parcel, (), (text, key, later, fails_once, refusal))
 
@@ -31,7 +31,7 @@ int main(int argc, char** argv) {
   });
   app.subscribe<Parcel>("parcels",
                         [](Parcel parcel, events::EventContext context, sql::Transaction& tx) -> Task<> {
-                          if (!parcel.refusal.empty()) co_await Error::invalid_argument("{}", parcel.refusal);
+                          if (parcel.refusal) co_await Error::invalid_argument("{}", *parcel.refusal);
                           if (parcel.fails_once && context.attempt() == 1) co_await Error::unknown("nobody is at home");
                           co_await tx.execute("insert into seen (text) values (?)", parcel.text);
                         },
