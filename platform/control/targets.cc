@@ -11,10 +11,10 @@
 #include "platform/hosting/registry_access.h"
 #include "platform/hosting/service_login.h"
 #include "skerry/auth/internal/port_guard.h"
+#include "skerry/auth/internal/service_token.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/etcd/connect.h"
-#include "skerry/process/internal/service_token.h"
 #include "skerry/process/options.h"
 #include "skerry/process/tls_files.h"
 

@@ -18,6 +18,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/auth/internal/port_guard.h"
+#include "skerry/auth/internal/service_token.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/version.h"
 #include "skerry/config/internal/centre_url.h"

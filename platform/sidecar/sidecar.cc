@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "skerry/auth/internal/crypto.h"
+#include "skerry/auth/internal/service_token.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/saved_text.h"
-#include "skerry/process/internal/service_token.h"
 
 namespace skerry::platform {
 namespace {

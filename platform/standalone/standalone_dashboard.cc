@@ -13,10 +13,10 @@
 #include "platform/operations/operation_groups.h"
 #include "platform/project/project_file.h"
 #include "skerry/async/race.h"
+#include "skerry/auth/internal/service_token.h"
 #include "skerry/config/internal/centre_url.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/kafka/properties.h"
-#include "skerry/process/internal/service_token.h"
 
 namespace skerry::platform {
 namespace {

@@ -4,10 +4,10 @@
 #include <algorithm>
 
 #include "platform/project/sidecar_entry.h"
+#include "skerry/auth/internal/service_token.h"
 #include "skerry/discovery/internal/endpoint_pool.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/address.h"
-#include "skerry/process/internal/service_token.h"
 #include "skerry/process/internal/shared_host.h"
 
 namespace skerry::platform {

@@ -14,11 +14,11 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/auth/internal/service_token.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/utf8.h"
 #include "skerry/discovery/internal/repeated_check.h"
-#include "skerry/process/internal/service_token.h"
 #include "skerry/process/internal/start_progress.h"
 
 namespace skerry::platform {

@@ -8,10 +8,10 @@
 #include "platform/hosting/service_login.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/port_guard.h"
+#include "skerry/auth/internal/service_token.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
-#include "skerry/process/internal/service_token.h"
 
 namespace skerry::platform {
 namespace {

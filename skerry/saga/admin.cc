@@ -7,10 +7,9 @@
 #include <cstdlib>
 
 #include "skerry/auth/internal/crypto.h"
+#include "skerry/auth/internal/service_token.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/json.h"
-#include "skerry/process/internal/service_token.h"
-#include "skerry/process/internal/shared_host.h"
 #include "skerry/saga/runner/state.h"
 #include "skerry/saga/runner/table.h"
 #include "skerry/saga/saga_state_machine.h"

@@ -7,6 +7,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/auth/internal/crypto.h"
+#include "skerry/auth/internal/service_token.h"
 #include "skerry/base/json.h"
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/http/internal/client_error.h"
@@ -14,8 +15,6 @@
 #include "skerry/http/uri.h"
 #include "skerry/process/admin_routes.h"
 #include "skerry/process/internal/due_work.h"
-#include "skerry/process/internal/service_token.h"
-#include "skerry/process/internal/shared_host.h"
 #include "skerry/service/lifecycle/grpc_refusal.h"
 
 namespace skerry::durable {
