@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The tokens and host names of the ports that operators use (docs/operate/three-servers.md#tokens-and-host-names).
+// The tokens and host names of the ports that operators use (docs/operate/security.md). A token has at least 16
+// characters, and one that is set by its variable is required on loopback too. Against DNS rebinding, a request gets
+// 403 if it comes from a page of another origin, or if its Host is not an IP address, localhost or an allowed name.
 #pragma once
 
 #include <filesystem>
