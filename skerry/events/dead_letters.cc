@@ -36,6 +36,7 @@ void inherit_cause(DeathCertificate& death, const DeathCertificate& earlier) {
 struct UnresolvedLetters {
   std::map<std::int64_t, DeadLetter> letters;   // by offset
   std::map<std::string, std::int64_t> offsets;  // by event name
+  std::set<RecordPosition> discarded;           // the original positions
   /// The end of the partition, or its first record that Skerry has not written.
   std::int64_t known_until = 0;
 
@@ -50,7 +51,11 @@ struct UnresolvedLetters {
       return;
     }
     if (const auto resolved = resolved_offset(record)) {
-      if (const auto known = letters.extract(*resolved)) offsets.erase(internal::event_name(known.mapped().record));
+      const auto known = letters.extract(*resolved);
+      if (!known) return;
+      offsets.erase(internal::event_name(known.mapped().record));
+      const std::string* how = record.header("dlq_resolution");
+      if (how != nullptr && *how == "discarded") discarded.insert(known.mapped().death.position);
       return;
     }
     const std::int64_t offset = record.offset;
@@ -91,12 +96,18 @@ Task<UnresolvedLetters> read_unresolved(kafka::Admin& admin, kafka::TopicPartiti
   co_return found;
 }
 
-Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string queue) {
+// Adds the original positions of the unresolved and the discarded letters to `unhandled`, which may be null.
+Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string queue,
+                                             std::set<RecordPosition>* unhandled = nullptr) {
   const std::vector<kafka::TopicPartition> partitions = co_await partitions_of_queue(admin, std::move(queue));
   std::vector<DeadLetter> letters;
   for (const kafka::TopicPartition& where : partitions) {
     UnresolvedLetters found = co_await read_unresolved(admin, where);
-    for (auto& [offset, letter] : found.letters) letters.push_back(std::move(letter));
+    if (unhandled != nullptr) unhandled->merge(found.discarded);
+    for (auto& [offset, letter] : found.letters) {
+      if (unhandled != nullptr) unhandled->insert(letter.death.position);
+      letters.push_back(std::move(letter));
+    }
   }
   co_return letters;
 }
@@ -208,6 +219,7 @@ class LetterSender {
   };
 
   Task<kafka::Record> prepare(DeadLetter letter) {
+    if (letter.truncated) letter.record = co_await read_original(admin_, letter.death);
     if (const auto found = overtaken_.find(letter.death.position); found != overtaken_.end()) {
       co_return Error::failed_precondition(
           "{}; discard the letter, or use `skerry ctl dlq redrive --out-of-order` if the handler may get an old event "
@@ -216,7 +228,6 @@ class LetterSender {
     }
     const auto left = letter.record.key ? left_of_key_.find(*letter.record.key) : left_of_key_.end();
     const bool with_rest = left != left_of_key_.end() && --left->second == 0 && letter.death.key_held;
-    if (letter.truncated) letter.record = co_await read_original(admin_, letter.death);
     kafka::Record record = co_await router_.route_redrive(redriven(letter));
     if (with_rest) internal::redrive_rest(record);
     (void)co_await retries_.open();
@@ -314,9 +325,8 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
 Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, DeadLetterSelection selection) {
   internal::Resolutions resolutions(producer_, admin_, dead_letter_topic(topic, group), true);
   co_await resolutions.start();
-  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group));
-  std::set<RecordPosition> unresolved;
-  for (const DeadLetter& letter : letters) unresolved.insert(letter.death.position);
+  std::set<RecordPosition> unhandled;
+  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group), &unhandled);
   letters = co_await selected(topic, group, std::move(letters), selection);
   // Counted before the filter, so that no letter that it leaves out is taken along as the rest of its key.
   std::map<std::string, std::size_t> left_of_key;
@@ -325,7 +335,7 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
   }
   if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
   internal::OvertakenLetters overtaken;
-  if (!selection.out_of_order) overtaken = co_await internal::find_overtaken(admin_, topic, &letters, &unresolved);
+  if (!selection.out_of_order) overtaken = co_await internal::find_overtaken(admin_, topic, &letters, &unhandled);
   internal::RedriveRouter router(admin_, topic, group, letters);
   internal::RetryTopic retries(producer_, admin_, topic, group);
   LetterSender sender(admin_, retries, router, resolutions, std::move(left_of_key), std::move(overtaken));

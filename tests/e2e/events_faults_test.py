@@ -23,7 +23,7 @@ TAKEOVER_SECONDS = 10
 TAKEOVER_LIMIT = 10 * TAKEOVER_SECONDS
 # Orders that are spread over all partitions.
 ORDERS = 20
-# Without the edition, a saga's attempts last for about a minute.
+# Far longer than the attempts of a saga's step would last.
 OUTAGE_SECONDS = 600 if "SKERRY_LONG_TESTS" in os.environ else 0
 
 

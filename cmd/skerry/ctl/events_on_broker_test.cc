@@ -781,12 +781,14 @@ TEST_F(EventsOnBroker, events_that_were_deleted_unread_are_missing_after_the_gro
 
 TEST_F(EventsOnBroker, a_letter_that_its_key_has_overtaken_is_redriven_only_on_request) {
   run([this]() -> Task<> {
-    for (const char* key : {"refunded", "waiting", "waiting"}) co_await write_letter(key, 1, false);
+    for (const char* key : {"refunded", "waiting", "waiting", "waiting"}) co_await write_letter(key, 1, false);
     const kafka::Record later{.topic = "orders", .key = "refunded", .value = "x"};
     co_await producer_->send(later);
     events::DeadLetters letters(*producer_, *admin_);
+    const events::DeadLetterSelection last{.one = events::DeadLetterSelection::One{.offset = 3}};
+    co_await letters.discard("orders", "order", last);
     const auto refused = co_await letters.redrive("orders", "order", {}).result();
-    EXPECT_TRUE(!refused && refused.error().message().contains("its key has gone on with orders[0]@3"));
+    EXPECT_TRUE(!refused && refused.error().message().contains("its key has gone on with orders[0]@4"));
     Texts sent = co_await keys_in("orders.order.retry");
     EXPECT_EQ(sent, (Texts{"waiting", "waiting"}));
     co_await letters.redrive("orders", "order", kOutOfOrder);

@@ -37,7 +37,7 @@ void note_overtaking(const kafka::Record& record, LettersByKey& letters, Overtak
 }
 
 Task<> search_partition(kafka::Admin& admin, kafka::TopicPartition where, LettersByKey letters,
-                        const std::set<RecordPosition>* unresolved, OvertakenLetters& found) {
+                        const std::set<RecordPosition>* unhandled, OvertakenLetters& found) {
   const kafka::Watermarks marks = co_await admin.watermarks(where);
   std::int64_t next = marks.end;
   for (const auto& [key, letter] : letters) {
@@ -51,13 +51,13 @@ Task<> search_partition(kafka::Admin& admin, kafka::TopicPartition where, Letter
     const std::vector<kafka::Record> records = co_await admin.read_range(where, next, marks.end);
     next = records.empty() ? marks.end : records.back().offset + 1;
     for (const kafka::Record& record : records) {
-      if (!unresolved->contains(position_of(record))) note_overtaking(record, letters, found);
+      if (!unhandled->contains(position_of(record))) note_overtaking(record, letters, found);
     }
   }
 }
 
 Task<> search_topic(kafka::Admin& admin, std::string topic, LettersByKey letters,
-                    const std::set<RecordPosition>* unresolved, OvertakenLetters& found) {
+                    const std::set<RecordPosition>* unhandled, OvertakenLetters& found) {
   const kafka::TopicDescription description = co_await admin.topic(topic);
   const auto count = static_cast<std::int32_t>(description.partitions.size());
   std::map<std::int32_t, LettersByKey> by_partition;
@@ -71,21 +71,21 @@ Task<> search_topic(kafka::Admin& admin, std::string topic, LettersByKey letters
   }
   for (auto& [partition, of_partition] : by_partition) {
     const kafka::TopicPartition where{topic, partition};
-    co_await search_partition(admin, where, std::move(of_partition), unresolved, found);
+    co_await search_partition(admin, where, std::move(of_partition), unhandled, found);
   }
 }
 
 }  // namespace
 
 Task<OvertakenLetters> find_overtaken(kafka::Admin& admin, std::string topic, const std::vector<DeadLetter>* letters,
-                                      const std::set<RecordPosition>* unresolved) {
+                                      const std::set<RecordPosition>* unhandled) {
   LettersByKey keyed;
   for (const DeadLetter& letter : *letters) {
     if (letter.record.key && !letter.death.key_held) keyed.emplace(*letter.record.key, &letter);
   }
   OvertakenLetters found;
   if (keyed.empty()) co_return found;
-  const Result<> searched = co_await search_topic(admin, topic, keyed, unresolved, found).result();
+  const Result<> searched = co_await search_topic(admin, topic, keyed, unhandled, found).result();
   if (searched || searched.error().code() == Code::kNotFound) co_return found;
   if (searched.error().code() != Code::kPermissionDenied) co_return searched.error();
   for (const auto& [key, letter] : keyed) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Finds the dead letters that their key has overtaken: the topic has a later event of the key which is no unresolved
-// letter itself. Redriving such a letter would apply an old event after a newer one.
+// Finds the dead letters that their key has overtaken: the topic has a later event of the key which is neither an
+// unresolved nor a discarded letter. Redriving such a letter would apply an old event after a newer one.
 #pragma once
 
 #include <map>
@@ -17,9 +17,9 @@ namespace skerry::events::internal {
 /// By the original position of the letter: what shows that it was overtaken, or why that cannot be ruled out.
 using OvertakenLetters = std::map<RecordPosition, std::string>;
 
-/// `unresolved` has the original positions of all the group's letters. A letter that holds its key is never overtaken.
-/// The arguments must outlive the task.
+/// `unhandled` has the original positions of the unresolved and the discarded letters. A letter that holds its key is
+/// never overtaken. The arguments must outlive the task.
 Task<OvertakenLetters> find_overtaken(kafka::Admin& admin, std::string topic, const std::vector<DeadLetter>* letters,
-                                      const std::set<RecordPosition>* unresolved);
+                                      const std::set<RecordPosition>* unhandled);
 
 }  // namespace skerry::events::internal
