@@ -90,6 +90,19 @@ TEST_F(QueryTest, a_column_with_the_current_time_as_its_default_is_added_to_a_ta
   });
 }
 
+TEST_F(QueryTest, a_date_column_on_postgresql_refuses_a_time_of_day) {
+  with_database([](Database& db) -> Task<> {
+    if (db.engine() != Engine::kPostgres) co_return;
+    const Timestamp midnight = std::chrono::sys_days(std::chrono::days(20'000));
+    co_await db.execute("create table days (day date)");
+    co_await db.execute("insert into days values (?)", midnight);
+    for (const char* sql : {"insert into days values (?)", "update days set day = ?"})
+      co_await expect_error_with("pass a Date", db.execute(sql, midnight + 1h));
+    co_await db.execute("update days set day = ?::date", midnight + 1h);
+    co_await expect_equal(db.exactly_one<Timestamp>("select day from days"), midnight);
+  });
+}
+
 TEST_F(QueryTest, a_wrong_name_runs_nothing) {
   on_each_executor([](Executor& db) -> Task<> {
     const char* sql = "delete from pets where id = :id";

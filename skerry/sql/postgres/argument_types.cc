@@ -46,6 +46,12 @@ bool has_fraction(const Value& argument) {
   return type_of(argument).kind == Kind::kDecimal && without_type(std::get<std::string>(argument)).contains('.');
 }
 
+// A date column would drop it.
+bool stores_time_of_day(const Value& argument, ParameterPlace at) {
+  return at.place == Place::kStored && !at.is_cast && type_of(argument).kind == Kind::kTimestamp &&
+         has_fraction(argument);
+}
+
 // Of a double or a Decimal, also one such as 500.00.
 std::optional<std::int64_t> whole_value(const Value& argument) {
   if (const auto* real = std::get_if<double>(&argument);
@@ -184,6 +190,7 @@ std::string type_signature(const StatementText& text, std::span<const Value> arg
     if (type != TypeOid::kNone) signature += fmt::format("{}:{} ", i, std::to_underlying(type));
     if (type != TypeOid::kNone && has_fraction(arguments[i])) signature += "fraction ";
     if (type != TypeOid::kNone && whole_value(arguments[i])) signature += "whole ";
+    if (stores_time_of_day(arguments[i], text.places[i])) signature += fmt::format("{}:time ", i);
   }
   return signature;
 }
@@ -244,6 +251,8 @@ std::string find_hazard(const StatementText& text, std::span<const Value> argume
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const TypeOid own = own_type(arguments[i]), type{types[i]};
     const ParameterPlace at = text.places[i];
+    if (type == kDate && stores_time_of_day(arguments[i], at))
+      return argument_problem(i, "is a time, of which a date column would keep only the day; pass a Date", text.sql);
     // The difference of two dates is an int4 of days.
     const bool is_unclear =
         at.unit == ParameterPlace::kUnclear || (at.unit == 0 && at.meets_difference && type == kInt4);

@@ -90,6 +90,7 @@ void find_places(std::span<const Token> tokens, StatementText& out) {
     known.is_arithmetic |= use.is_arithmetic;
     known.is_in_division |= use.is_in_division;
     known.is_compared |= use.is_compared;
+    known.is_cast |= use.is_cast;
     known.is_ordered |= use.is_ordered;
     known.meets_difference |= use.meets_difference && !use.is_cast;
     known.is_constrained |= use.has_column() || use.meets_unknown;

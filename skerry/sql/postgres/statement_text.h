@@ -29,6 +29,7 @@ struct ParameterPlace {
   bool is_arithmetic = false;
   bool is_in_division = false;
   bool is_compared = false;
+  bool is_cast = false;
   bool is_ordered = false;
   bool meets_difference = false;
   /// Whether something other than a parameter may decide its type.
