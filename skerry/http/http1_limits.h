@@ -18,12 +18,13 @@ struct Http1Limits {
   std::size_t max_fields = 128;
   /// The decoded body; 413 if exceeded.
   std::uint64_t max_body_bytes = 64 * 1024 * 1024;
-  /// One line with a chunk's size and extensions.
+  /// One line with a chunk's size and extensions; 400 if exceeded.
   std::size_t max_chunk_line_bytes = 1024;
-  /// All chunk extensions of one body.
+  /// All chunk extensions of one body; 400 if exceeded.
   std::size_t max_chunk_extension_bytes = 8 * 1024;
-  /// All trailers of one body.
+  /// All trailers of one body; 431 if exceeded.
   std::size_t max_trailer_bytes = 8 * 1024;
+  /// The number of trailers; 431 if exceeded.
   std::size_t max_trailer_fields = 32;
   /// Interim (1xx) responses before the final one.
   std::size_t max_interim_responses = 16;

@@ -63,7 +63,8 @@ struct ServerOptions {
   /// A connection is closed if the client accepts none of the pending output for this long.
   std::chrono::milliseconds write_timeout{30'000};
   /// The total memory that all connections may buffer for clients that send or read slowly. Beyond it, the connections
-  /// that buffer the most are closed.
+  /// that buffer the most are closed. It counts incomplete headers, bodies that are unread or being collected, queued
+  /// responses, and 4 KB for each HTTP/2 request in flight. An idle connection holds no buffer.
   std::size_t max_buffered_bytes = 512 * 1024 * 1024;
   /// The output buffered per connection or stream before a writing handler has to wait.
   std::size_t write_buffer_bytes = 64 * 1024;

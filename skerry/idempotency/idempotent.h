@@ -37,13 +37,23 @@ struct IdempotencyOptions {
   std::size_t max_response_bytes = 256 << 10;
   /// Further keys get 429 until older ones expire. All anonymous callers count as one.
   std::int64_t max_keys_per_caller = 100'000;
-  /// Returns whose keys a request uses. Must be thread-safe. By default, the guard in front says who is calling.
+  /// Returns whose keys a request uses. Must be thread-safe. By default, the guard in front says who is calling:
+  /// the issuer and subject of the innermost verified caller. A retry then gets 422 if another guard admits someone
+  /// else, or if it has another tenant. The tenant is the host name, the claim `tid`, and each header or claim whose
+  /// name ends in tenant, org, organization, account, workspace, team, project, company or customer, with or without
+  /// id, uuid, name, slug or code after it. A scope replaces all of this. Anonymous callers never get a verified one's
+  /// response.
   std::function<std::string(const Request&)> scope = nullptr;
 };
 
 /// `database` must outlive the requests, and gets the table skerry_idempotency with the first key. GET, HEAD and
 /// OPTIONS pass through. A route is refused if it has neither a guard nor a `scope`, or if a guard comes after this
-/// middleware.
+/// middleware. Add compress() and cors() before it, and middleware that reads the body after it.
+///
+/// A key has 1 to 255 printable ASCII characters, with or without quotes. Bodies are compared byte by byte, except for
+/// the boundary of a form. Trailers are not stored. The handler's own 401 or 403 frees the key, unless a call in the
+/// request's trace was refused in that way. If the instance dies, the key counts as running until `timeout` and 20 s
+/// have passed. While the database is away, no handler starts, and a response waits up to 10 s to be stored.
 Middleware idempotent(sql::Database& database, IdempotencyOptions options = {});
 
 }  // namespace skerry::http

@@ -345,7 +345,8 @@ class Service {
   /// otherwise the live instances registered as `service`. The default name is the interface name in lower case without
   /// "Service": `user` for UserService. Deadlines, retries and limits follow the service config
   /// (skerry/grpc/service_config.h) at /skerry/config/public/grpc/{service} in the registry. The client may outlive
-  /// this object, but must not be called afterwards.
+  /// this object, but must not be called afterwards. The first call waits up to 5 s for the registry's list of
+  /// instances. Clients of the same target share their connections, for up to 1,024 targets.
   template <grpc::Service S>
   std::shared_ptr<S> client(std::string service = internal::service_of_interface(grpc::ServiceTraits<S>::kFullName)) {
     if (grpc_server().has<S>()) return grpc_server().local_client<S>(client_interceptors_);
@@ -359,7 +360,8 @@ class Service {
   /// Returns the live configuration, merged from the defaults, `skerry.yaml`, the environment and the registry, in
   /// increasing precedence (skerry/config/layers.h). The key's data id defaults to the service name. The value is
   /// updated whenever the registry's document changes. Gray releases, secrets and the schema that the service publishes
-  /// for T are described in docs/build/configuration.md.
+  /// for T are described in docs/build/configuration.md. Keep the result, because each call adds a watch, up to 4,096.
+  /// While the service runs, a call returns the lower layers at once, and the registry's layer follows.
   template <class T>
   Live<T> config(config::ConfigKey key = {.group = "default"}, T defaults = {}) {
     config::ConfigurationStart<T> start{.defaults = std::move(defaults), .file = {}, .environment = {}, .reporter = {}};
@@ -391,7 +393,9 @@ class Service {
   void background(std::string task_name, std::function<Task<>()> task);
 
   /// Adds a condition to /ready. The condition is false until the returned handle is set to true. The
-  /// gateway and other services send the instance nothing while a condition is false.
+  /// gateway and other services send the instance nothing while a condition is false, because it has the weight 0 in
+  /// the registry. With DNS or a file as the registry, only a health check tells them. Events and jobs go on. The gRPC
+  /// health service follows /ready, under the empty name, the service's name and that of each interface.
   Live<bool> readiness(std::string condition);
 
   /// Serves until SIGINT or SIGTERM; a second signal terminates the process immediately. Returns the exit code for

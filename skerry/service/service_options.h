@@ -34,11 +34,18 @@
 //   --tags A,B       SKERRY_TAGS
 //   --metadata K=V,K=V    SKERRY_METADATA
 //   --check KIND     SKERRY_CHECK                   none; http, tcp or grpc (docs/operate/discovery.md)
-//   --require-config SKERRY_REQUIRE_CONFIG          on with a registry: the start waits for its documents or copies of them
+//   --require-config SKERRY_REQUIRE_CONFIG          on with a registry: waits for its documents or copies of them
 //   --shed-load D    SKERRY_SHED_LOAD               100ms; rejects the requests that would wait longer; or none
 //
 // A service with a database also has --migrate-only, --migration-status, --migration-baseline and --no-migrate; see
 // docs/build/migrations.md. --describe prints what the program uses, as JSON (docs/build/services.md).
+//
+// These have no flag:
+//
+//   SKERRY_DRAIN_TIMEOUT    15s: how long the requests in flight may take after the drain delay; at most 60m
+//   SKERRY_INTERNAL_HOSTS   hosts with a dot, addresses and *.DOMAIN patterns that belong to your own system
+//   SKERRY_REGISTER_AS      the name in the registry, if it is not the service's
+//   SKERRY_EXPOSE_WAITING_EVENTS   lets an admin port that is not on loopback show and change waiting events
 //
 // SKERRY_SERVICE_CONFIG holds the configuration's file layer as a JSON object, which `skerry dev` takes from
 // `skerry.yaml`.

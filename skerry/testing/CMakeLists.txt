@@ -26,10 +26,10 @@ skerry_library(testing_service
   DEPS skerry::service_events skerry::testing skerry::testing_auth
   PRIVATE_DEPS skerry::disk
   TESTS service_events_test.cc service_flags_test.cc service_openapi_test.cc test_service_test.cc service_jobs_test.cc
-        login_guide_test.cc events_guide_test.cc
+        login_guide_test.cc events_guide_test.cc library_guide_test.cc
   ON_POSTGRES ServiceJobs.*
   TEST_DEPS skerry::disk skerry::kafka_testing skerry_events_guide_proto skerry_grpc_testing
-            skerry::auth skerry::cache skerry_sql_testing)
+            skerry::auth skerry::cache skerry::idempotency skerry_sql_testing)
 skerry_header_samples(testing_service SRC header_samples.cc)
 
 # A project links these two to the program that finds its SQL statements.

@@ -7,6 +7,7 @@
 #include "skerry/auth/jwt_authenticator.h"
 #include "skerry/auth/password.h"
 #include "skerry/sql/database.h"
+#include "skerry/testing/signed_in.h"
 #include "skerry/testing/test_service.h"
 
 namespace skerry {
@@ -24,7 +25,8 @@ void add_login(Service& app, sql::Database& db) {
   if (!key) return app.refuse_to_start(Error::invalid_argument("LOGIN_SECRET needs 32 or more random bytes"));
 
   const auth::JwtOptions options{.rules = {.issuer = "shop", .audience = "shop"}, .keys = {*key}};
-  app.routes().use(auth::Guard(std::make_shared<auth::JwtAuthenticator>(options)).identify());
+  const auto tokens = std::make_shared<auth::JwtAuthenticator>(options);
+  app.routes().use(auth::Guard(tokens).identify());
   const auto hasher = std::make_shared<auth::PasswordHasher>();
 
   app.post("/account/sign-up", [&db, hasher](http::FromJson<Login> login) -> Task<> {
@@ -39,6 +41,10 @@ void add_login(Service& app, sql::Database& db) {
     co_return http::text(co_await auth::sign_jwt(*key, user, {.issuer = "shop", .audience = "shop"}));
   });
   app.get("/account/me", [](auth::Caller user) -> Task<http::Response> { co_return http::text(user.subject()); });
+
+  http::RouteGroup admin = app.routes().group("/admin");
+  admin.use(auth::Guard(tokens, {.roles = {"admin"}}).middleware());
+  admin.del("/users", [&db]() -> Task<> { co_await db.execute("delete from users"); });
 }
 
 TEST(LoginGuide, issues_a_token_for_the_right_password_only) {
@@ -56,6 +62,8 @@ TEST(LoginGuide, issues_a_token_for_the_right_password_only) {
   const std::string token(service.post("/account/login", right).body.bytes());
   EXPECT_EQ(service.get("/account/me", {{"authorization", "Bearer " + token}}).body.bytes(), "user-1");
   EXPECT_EQ(service.get("/account/me").status, 401);
+  EXPECT_EQ(service.del("/admin/users", {{"authorization", "Bearer " + token}}).status, 403);
+  EXPECT_EQ(service.del("/admin/users", testing::signed_in({.subject = "ada", .roles = {"admin"}})).status, 204);
 }
 
 }  // namespace

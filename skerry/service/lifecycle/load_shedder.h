@@ -6,6 +6,10 @@
 //
 // Clients that ask again at once would fill the worker with rejections, behind which the admitted requests would wait
 // at every step, with their database connections. So a worker sends its rejections at a limited rate.
+//
+// The limit of a queue is what leaves it within the target time, from 16 to 10,000 requests. It is forgotten when no
+// request has waited for half the target during twenty times the target. A request also does not start if its client
+// has cancelled it, or if it has waited longer than its grpc-timeout or connect-timeout-ms.
 #pragma once
 
 #include <atomic>
