@@ -7,11 +7,10 @@ import shutil
 import socket
 import sqlite3
 import ssl
-import subprocess
 import urllib.parse
 
 import running
-from released import HERE, THIRD, part_like, unpack
+from released import HERE, THIRD, ctl, part_like, start, unpack
 from standalone import Standalone, binary
 
 
@@ -23,18 +22,12 @@ class Desk(running.EndToEnd):
         # The archive ages, and no setting prolongs a stored key.
         with contextlib.closing(sqlite3.connect(data / "services/desk/desk.db")) as database, database:
             database.execute("update skerry_idempotency set expires_at = 2 * expires_at")
-        cls.shop = running.Running(data.parent / "skerry.yaml", cls.binaries, ["--output", "text"], data=data,
-                                   command="run").__enter__()
-
-    def ctl(self, *words: str) -> str:
-        done = subprocess.run([binary("skerry"), "ctl", *words, "--data", self.shop.data], env=self.shop.environment,
-                              capture_output=True, encoding="utf-8", timeout=running.LIMIT_SECONDS)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        return done.stdout
+        cls.shop = start(cls, data.parent / "skerry.yaml", data)
 
     def assert_as_recorded(self, subject: str) -> None:
         for command, expected in self.manifest[subject].items():
-            self.assertEqual(part_like(json.loads(self.ctl(*command.split(), "--json")), expected), expected, command)
+            found = json.loads(ctl(self.shop, *command.split(), "--json"))
+            self.assertEqual(part_like(found, expected), expected, command)
 
     def post(self, key: str, title: str) -> running.Answer:
         return self.shop.request("POST", "/tickets", {"title": title}, {"idempotency-key": key})
@@ -42,7 +35,7 @@ class Desk(running.EndToEnd):
     def test_the_current_release_runs_and_can_be_rolled_back(self) -> None:
         self.assert_as_recorded("releases")
         self.assertEqual(self.shop.request("GET", "/banner").body, b"release 2")
-        self.ctl("rollback", "banner")
+        ctl(self.shop, "rollback", "banner")
         running.wait_until("the first release", lambda: self.shop.request("GET", "/banner").body == b"release 1")
 
     def test_idempotency_keys_give_their_stored_responses(self) -> None:
@@ -55,8 +48,8 @@ class Desk(running.EndToEnd):
 
     def test_jobs_keep_their_history_and_pause_and_run_again(self) -> None:
         self.assert_as_recorded("jobs")
-        self.ctl("jobs", "run", "sweep")
-        running.wait_until("a second run", lambda: self.ctl("jobs", "history", "sweep").count("succeeded") == 2)
+        ctl(self.shop, "jobs", "run", "sweep")
+        running.wait_until("a second run", lambda: ctl(self.shop, "jobs", "history", "sweep").count("succeeded") == 2)
 
     def test_profiles_are_unchanged(self) -> None:
         self.assert_as_recorded("profiles")

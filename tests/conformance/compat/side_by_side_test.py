@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Instances of the shop of 0.2.0 and of today share their databases and consumer groups, under orders and kills,
+"""Instances of the shop of 0.3.0 and of today share their databases and consumer groups, under orders and kills,
 through a release and its rollback, and the books add up: side_by_side_test.py BINARIES.
 
-The older shop is built from this repository's history, without optimisation, into build/peers.
+The older shop is built from this repository's history, without optimisation, into build/peers. If
+SKERRY_RELEASED_PROGRAMS names a folder with its programs, those are used instead.
 """
 
 import os
@@ -18,21 +19,30 @@ import buyers
 import on_events
 import running
 from postgres_server import PostgresServer
-from released import JOBS, THIRD, run
+from released import FOURTH
 
-OLD = running.ROOT / "build/peers" / THIRD.name
+OLD_SOURCE = running.ROOT / "build/peers" / FOURTH
+OLD = Path(os.environ.get("SKERRY_RELEASED_PROGRAMS", OLD_SOURCE / "build/quick/bin")).resolve()
 SERVICES = ("order", "inventory", "payment", "points", "logistics", "user")
 SEED = int(os.environ.get("SKERRY_CRASH_SEED", random.randrange(1_000_000)))
 LIMIT_SECONDS = 300
 
 
+def run(*command):
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    assert done.returncode == 0, f"{' '.join(map(str, command))}\n{done.stdout}"
+    return done.stdout
+
+
 def build_old_shop():
-    if not (OLD / "CMakeLists.txt").exists():
-        OLD.mkdir(parents=True, exist_ok=True)
-        run("git", "-C", running.ROOT, "archive", "--output", OLD / "source.tar", THIRD.name)
-        shutil.unpack_archive(OLD / "source.tar", OLD)
-    run("cmake", "-S", OLD, "--preset", "quick", "-DSKERRY_BUILD_TESTS=OFF")
-    run("ninja", "-C", OLD / "build/quick", JOBS, "shop", "skerry")
+    if "SKERRY_RELEASED_PROGRAMS" in os.environ:
+        return
+    if not (OLD_SOURCE / "CMakeLists.txt").exists():
+        OLD_SOURCE.mkdir(parents=True, exist_ok=True)
+        run("git", "-C", running.ROOT, "archive", "--output", OLD_SOURCE / "source.tar", FOURTH)
+        shutil.unpack_archive(OLD_SOURCE / "source.tar", OLD_SOURCE)
+    run("cmake", "-S", OLD_SOURCE, "--preset", "quick", "-DSKERRY_BUILD_TESTS=OFF")
+    run("ninja", "-C", OLD.parent, f"-j{len(os.sched_getaffinity(0))}", "shop", "skerry")
 
 
 class OnSqlite(buyers.Buyers):
@@ -49,7 +59,7 @@ class OnSqlite(buyers.Buyers):
         for service in SERVICES:
             mixed = folder / f"mixed-{service}"
             mixed.write_text(f'#!/bin/sh\ncase "$SKERRY_INSTANCE" in {service}-[13]-*) '
-                             f'exec {OLD}/build/quick/bin/shop-{service} "$@";; esac\n'
+                             f'exec {OLD}/shop-{service} "$@";; esac\n'
                              f'exec {cls.binaries.resolve()}/shop-{service} "$@"\n')
             mixed.chmod(0o755)
             new = folder / f"new-{service}"

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A running system of 0.2.0 upgrades its platform and then releases today's services, under orders. No request fails,
-and the books add up: upgrade_test.py BINARIES."""
+"""A running system of 0.3.0 upgrades its platform and then releases today's services and rolls one back, under
+orders. No request fails, and the books add up: upgrade_test.py BINARIES."""
 
 import os
 import subprocess
@@ -11,11 +11,12 @@ from pathlib import Path
 import buyers
 import on_events
 import running
-from side_by_side_test import OLD, SERVICES, build_old_shop
+from released import FOURTH
+from side_by_side_test import OLD, SERVICES, build_old_shop, run
 
 
 class Upgrade(buyers.Buyers):
-    MODE, PLACED = "events", "accepted"
+    MODE, PLACED, EDITION = "events", "accepted", "edition: 2027\n"
 
     @classmethod
     def setUpClass(cls):
@@ -46,8 +47,9 @@ class Upgrade(buyers.Buyers):
 
     def test_no_request_fails(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="skerry-e2e-")))
-        old, new = OLD / "build/quick/bin", self.binaries.resolve()
-        project = (OLD / "examples/shop/skerry.yaml").read_text().replace("mode: sync", f"mode: {self.MODE}")
+        old, new = OLD, self.binaries.resolve()
+        project = run("git", "-C", running.ROOT, "show", f"{FOURTH}:examples/shop/skerry.yaml")
+        project = project.replace("mode: sync", f"mode: {self.MODE}").replace("edition: 2027\n", self.EDITION)
         (folder / "skerry.yaml").write_text(project.replace("program: shop-", f"program: {old}/shop-"))
         (folder / "skerry").symlink_to(old / "skerry")
         self.reads = []
@@ -63,13 +65,14 @@ class Upgrade(buyers.Buyers):
                 for service in SERVICES:
                     self.ctl("release", service, new / f"shop-{service}", "--step-duration", "1s",
                              "--fast-enough", "5s")
+                self.ctl("rollback", "order")
             self.assertEqual(set(self.reads), {200})
             self.check_orders(limit=120)
             print(f"{self.MODE}: {self.purchases()} purchases and {len(self.reads)} reads")
 
 
-class SynchronousUpgrade(Upgrade):
-    MODE, PLACED = "sync", "completed"
+class SynchronousUpgradeWithoutEdition(Upgrade):
+    MODE, PLACED, EDITION = "sync", "completed", ""
 
 
 if __name__ == "__main__":
