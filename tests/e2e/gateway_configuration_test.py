@@ -39,9 +39,9 @@ class Configuration(Standalone):
         (self.folder / "new").write_text(json.dumps({"gateway": section}))
         return str((self.folder / "new").replace(self.folder / "skerry.yaml"))
 
-    def in_edition(self, edition: str, section: object):
+    def detached(self, section: object):
         """Returns the process, which has no terminal, its URL and that of its admin listener."""
-        gateway = self.start("setsid", "env", "--default-signal=HUP", f"SKERRY_EDITION={edition}", binary("skerry"),
+        gateway = self.start("setsid", "env", "--default-signal=HUP", binary("skerry"),
                              "gateway", self.write(section), "--listen", "127.0.0.1:0", "--etcd=none", "--otlp=none")
         return gateway, *gateway.wait_for(r"ready: gateway (\S+), admin (\S+)\n").groups()
 
@@ -53,9 +53,8 @@ class Configuration(Standalone):
             self.assertEqual(gateway.get("/").body, b"one")
         self.assertIn(b'gateway_config_valid{source="file"} 0', request(gateway.admin, "GET", "/metrics").body)
         (self.folder / "text").write_text("two")
-        self.write(says("${file:text}") | {"max_body_bytes": 5})
+        self.write(says("${file:text}"))
         until_it_says(gateway.url, "two")
-        until_state(gateway.admin, "file", "restart_needed", "max_body_bytes")
         (self.folder / "text").write_text("three")
         (self.folder / "skerry.yaml").touch()
         until_it_says(gateway.url, "three")
@@ -64,9 +63,8 @@ class Configuration(Standalone):
         self.assertEqual(gateway.stop(), 0)
 
     def test_routes_wait_with_the_keys_that_need_a_restart(self) -> None:
-        for edition, key, value in [("none", "tls", {"cert": "a.crt", "key": "a.key", "client_ca": "ca.crt"}),
-                                    ("2027", "max_body_bytes", 5)]:
-            _, url, admin = self.in_edition(edition, says("public"))
+        for key, value in [("tls", {"cert": "a.crt", "key": "a.key", "client_ca": "ca.crt"}), ("max_body_bytes", 5)]:
+            _, url, admin = self.detached(says("public"))
             self.write(says("private") | {key: value})
             until_state(admin, "file", "restart_needed", key)
             self.assertEqual(request(url, "GET", "/").body, b"public")
@@ -76,7 +74,7 @@ class Configuration(Standalone):
 
     def test_a_secret_is_rotated_while_the_saved_version_is_not_applied(self) -> None:
         (self.folder / "text").write_text("one")
-        _, url, admin = self.in_edition("2027", says("${file:text}", allow_addresses=["127.0.0.1"]))
+        _, url, admin = self.detached(says("${file:text}", allow_addresses=["127.0.0.1"]))
         for section, state, reason in [(says("cut off"), "refused", "lost its allow_addresses"),
                                        (says("held") | {"idle_timeout": "3m"}, "restart_needed", "idle_timeout")]:
             self.write(section)
@@ -86,7 +84,7 @@ class Configuration(Standalone):
             self.assertIn(b'gateway_config_valid{source="file"} 0', request(admin, "GET", "/metrics").body)
 
     def test_the_reload_signal_of_other_proxies_does_not_stop_it(self) -> None:
-        gateway, url, _ = self.in_edition("2027", says("one"))
+        gateway, url, _ = self.detached(says("one"))
         gateway.send_signal(signal.SIGHUP)
         gateway.wait_for("ignoring SIGHUP")
         self.write(says("two"))
@@ -101,8 +99,9 @@ class Configuration(Standalone):
         (self.folder / "new").replace(self.folder / "skerry.yaml")
         until_state(gateway.admin, "file", "refused", "defaults: unknown field")
         self.assertEqual(gateway.get("/").status, 401)
-        self.write(section)
-        gateway.wait_for("a route has lost its auth")
+        self.write(section | {"default_access": "allow"})
+        until_state(gateway.admin, "file", "refused", "a route has lost its auth")
+        self.assertEqual(gateway.get("/").status, 401)
 
     def test_serves_while_a_reload_reads_a_slow_certificate_file(self) -> None:
         # With one processor, the gateway has one worker.
@@ -138,9 +137,31 @@ class Configuration(Standalone):
                 until_state(admin, "registry", "refused", "allow_local_references")
                 until_state(admin, "file", "restart_needed")
                 self.assertEqual(request(url, "GET", "/").body, b"registry")
+            self.write(says("edited") | {"registry_config": True})
             put(registry, None)
             for url, _ in both:
                 until_it_says(url, "edited")
+
+    def test_a_misleading_document_is_migrated_at_the_start_and_refused_as_a_change(self) -> None:
+        def document(text: str, **inner: object) -> dict[str, object]:
+            return {"routes": [{"path_prefix": "/", "respond": {"body": text}},
+                               {"path_prefix": "/staff", "respond": True, "allow_addresses": ["192.0.2.1"]},
+                               {"path": "/staff/list", "respond": True} | inner]}
+
+        registry = self.server("etcd", "--data", str(self.folder / "etcd"))
+        put(registry.url, document("one"))
+        gateway = self.server("gateway", self.write({"registry_config": True}), "--etcd", registry.url)
+        wait_until("the gateway is ready", gateway.ready)
+        until_state(gateway.admin, "registry", "migrated", "routes[2].allow_addresses")
+        self.assertEqual((gateway.get("/").body, gateway.get("/staff/list").status), (b"one", 403))
+        self.write({"registry_config": True, "openapi": True})
+        wait_until("the file's change applies", lambda: b"paths" in gateway.get("/openapi.json").body)
+        put(registry.url, document("two"))
+        until_state(gateway.admin, "registry", "refused", "does not inherit")
+        self.assertEqual((gateway.get("/").body, gateway.get("/staff/list").status), (b"one", 403))
+        put(registry.url, document("three", allow_addresses=["::/0"]))
+        until_state(gateway.admin, "registry", "applied")
+        self.assertEqual((gateway.get("/").body, gateway.get("/staff/list").status), (b"three", 200))
 
     def test_starts_with_its_copy_of_the_document_while_the_registry_is_down(self) -> None:
         registry = self.server("etcd", "--data", str(self.folder / "etcd"))
