@@ -87,7 +87,7 @@ def poison_events(system: System) -> Iterator[Truth]:
         yield Truth(r"^(the database of )?payment\b", "order")
         payments.execute("drop trigger poison")
     if "shop.payment.commands" in system.ctl("dlq", "list"):
-        system.ctl("dlq", "redrive", "shop.payment.commands", "payment", "--all")
+        system.ctl("dlq", "redrive", "shop.payment.commands", "payment", "--all", "--out-of-order")
 
 
 def crashing_input(system: System) -> Iterator[Truth]:
