@@ -74,7 +74,7 @@ TEST(Typed, an_error_names_the_field_and_what_is_wrong_with_it) {
   EXPECT_NE(error_of("/users/-1").find("id: expected an integer from 0 to 4294967295, got -1"), std::string::npos);
   EXPECT_NE(error_of("/users/1?limit=101").find("limit: expected at most 100"), std::string::npos);
   EXPECT_NE(error_of("/users/1?state=lost").find(R"(state: expected one of \"open\", \"paid\")"), std::string::npos);
-  EXPECT_NE(error_of("/users/1?newest_first=1").find("newest_first: expected true or false"), std::string::npos);
+  EXPECT_NE(error_of("/users/1?newest_first=2").find("newest_first: expected true or false"), std::string::npos);
   EXPECT_NE(error_of("/users/1?limit=%zz").find("malformed escape"), std::string::npos);
   EXPECT_EQ(send_request(routes, "GET", "/users/1").status, 204) << "nothing is answered with no content";
 }

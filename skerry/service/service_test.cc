@@ -417,7 +417,9 @@ TEST(Service, serves_and_calls_over_tls_by_options) {
   const std::string address = "unix:" + directory.path("test.sock");
   Arguments arguments({"--listen", address, "--tls-cert", own.chain, "--tls-key", own.key, "--tls-client-ca",
                        authority.certificate(), "--tls-ca", authority.certificate()});
+  ::setenv("SKERRY_INTERNAL_HOSTS", "localhost", 1);  // NOLINT(concurrency-mt-unsafe)
   Service app("test", arguments.count(), arguments.values());
+  ::unsetenv("SKERRY_INTERNAL_HOSTS");  // NOLINT(concurrency-mt-unsafe)
   app.get("/who", [](http::Request request) -> Task<http::Response> {
     co_return http::text(request.connection->tls->peer->common_name);
   });
