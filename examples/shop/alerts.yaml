@@ -1,6 +1,5 @@
-# The shop with objectives and alerts, for the walk-through in docs/operate/alerts.md. The windows
-# are seconds long, so that a fault shows at once. A real project keeps the defaults, and needs only the `slo` lines
-# and a receiver.
+# The shop with objectives, which docs/operate/alerts.md explains. The windows are seconds long, so that a fault shows
+# at once. A real project keeps the defaults, and needs only the `slo` lines and a receiver.
 telemetry:
   metrics:
     scrape: {interval: 500ms}
