@@ -263,13 +263,19 @@ class Configuration(Standalone):
 
     def test_the_documented_configurations_are_valid(self) -> None:
         registry = self.server("etcd", "--data", str(self.folder / "etcd"))
-        for page in ["gateway.md", "gateway/routing.md", "gateway/canaries.md", "gateway/configuration.md",
-                     "gateway/cache.md"]:
-            samples = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/operate" / page).read_text(), re.DOTALL)
+        self.certificate("shop")
+        self.certificate("staff-ca")
+        (self.folder / "operator.bcrypt").write_text("$2b$10$" + "." * 53)
+        secrets = dict.fromkeys(("CLIENT_SECRET", "COOKIE_SECRET"), "0123456789abcdef" * 2)
+        pages = sorted((ROOT / "docs/operate/gateway").glob("*.md"))
+        self.assertTrue(pages)
+        for page in pages:
+            samples = re.findall(r"```yaml\n(.*?)```", page.read_text(), re.DOTALL)
             self.assertTrue(samples, page)
             for sample in samples:
                 (self.folder / "sample.yaml").write_text(sample)
-                check = self.start(binary("skerry"), "gateway", "check", "sample.yaml", "--etcd", registry.url)
+                check = self.start(binary("skerry"), "gateway", "check", "sample.yaml", "--etcd", registry.url,
+                                   **secrets)
                 self.assertEqual(check.wait(), 0, sample + check.output())
 
     def test_the_reference_matches_the_schema(self) -> None:

@@ -118,6 +118,7 @@ class ForeignUpstreams(unittest.TestCase):
         cls.inner = enter(project(f"""
 gateway:
   trusted_proxies: [127.0.0.2/31]
+  trusted_headers: [x-forwarded-for, x-forwarded-proto, x-forwarded-host, x-real-ip]
   routes:
     - {{path_prefix: /plain, url: "{cls.url}"}}
     - {{path_prefix: /tls, url: "{enter(upstream(trusted))}"}}
@@ -134,7 +135,10 @@ gateway:
             for body in ("", "x" * 300_000):
                 seen = self.inner.request("POST", path, body).json
                 self.assertEqual((seen["body"], seen["content-length"]), (body, str(len(body))))
-        self.assertEqual("http://" + self.inner.request("GET", "/plain").json["host"], self.url)
+
+    def test_only_an_https_url_gets_its_own_host(self) -> None:
+        self.assertEqual(self.inner.request("GET", "/plain", headers={"host": "shop"}).json["host"], "shop")
+        self.assertRegex(self.inner.request("GET", "/tls", headers={"host": "shop"}).json["host"], r"^127\.0\.0\.1:")
 
     def test_forwards_targets_unchanged_over_both_protocols(self) -> None:
         for tail in ("/a%2fb", "/https://x//y", "/DOM%5Cuser", "/;jsessionid=1", "/a%0Ab", "/[a]|^", "?", "?p=100%",
@@ -214,8 +218,7 @@ class Services(unittest.TestCase):
             routes += [{"path_prefix": f"/{name}", "service": name},
                        {"path_prefix": f"/moved/{name}", "service": name, "rewrite": {"prefix": "/"}},
                        {"path_prefix": f"/named/{name}", "service": name, "preserve_host": False}]
-        gateway = {"defaults": {"preserve_host": True}, "routes": routes}
-        with project(json.dumps({"gateway": gateway, "services": services})) as running:
+        with project(json.dumps({"gateway": {"routes": routes}, "services": services})) as running:
             origin = running.endpoints["gateway"]
 
             def redirect(path: str) -> str:
