@@ -49,7 +49,7 @@ class Behind(unittest.TestCase):
         """Starts the gateway, the command unless the route has a `url`, and a browser."""
         routes = [route | ({"service": "web"} if command else {}), ICON, *others]
         project = self.folder / "skerry.yaml"
-        project.write_text(json.dumps({"gateway": {"defaults": {"preserve_host": True}, "routes": routes},
+        project.write_text(json.dumps({"gateway": {"routes": routes},
                                        "services": [{"name": "web", "command": command, **service}] * bool(command)}))
         dev = self.enterContext(running.Running(project, running.EndToEnd.binaries, environment=VARIABLES))
         self.origin = dev.endpoints["gateway"]

@@ -27,7 +27,7 @@ SITES = {
             location /js-sdk/ { add_header access-control-allow-origin * always; }
             location /_assets/ { proxy_hide_header content-disposition; proxy_pass @web@/_static/dist/; }""",
         routes="""
-            - {path_prefix: /, url: '@web@'}
+            - {path_prefix: /, url: '@web@', admin_paths: true}
             - {path_prefix: /api, path_regex: '/api/[1-9][0-9]*/.*', url: '@ingest@'}
             - {path_prefix: /api/store, url: '@ingest@'}
             - {path_prefix: /api/0/relays, url: '@ingest@'}
@@ -91,7 +91,7 @@ SITES = {
             - {path: /spaces, match_slash: true, redirect: {to: /spaces/, status: 301}}
             - {path_prefix: /spaces, url: '@stream@'}
             - {path_prefix: /api, url: '@api@'}
-            - {path_prefix: /metrics, url: '@ingest@'}""",
+            - {path_prefix: /metrics, url: '@ingest@', admin_paths: true}""",
         requests=["GET /", "GET /spaces", "GET /spaces/", "GET /spaces/issues/1", "GET /spacesuit", "PATCH /api/users/",
                   "POST /metrics", "PUT /metrics/a%20b.png?X-Amz-Signature=1", "GET /ready"]),
     "django": Site(
@@ -100,7 +100,7 @@ SITES = {
         routes="""
             - {path_prefix: /, url: '@web@', listeners: [main]}
             - {path_prefix: /packs, files: {root: public/packs}, listeners: [main]}
-            - {path_prefix: /, url: '@api@', listeners: [second]}""",
+            - {path_prefix: /, url: '@api@', listeners: [second], admin_paths: true}""",
         requests=["GET /", "POST /accounts/login/", "GET /packs/app.js", "2 GET /", "2 GET /packs/app.js",
                   "2 GET /metrics"]),
 }
