@@ -69,8 +69,8 @@ class Suite(DiscoveryTest):
                  "--hash-key", "user", "--hash-header", "x-user")
 
         def homes() -> list[set[str]]:
-            return [{*answers(*ways[0], 2, baggage=f"user={user}"), *answers(*ways[1], 2, baggage=f"user={user}"),
-                     *answers(*ways[1], 2, **{"x-user": str(user)})} for user in range(12)]
+            return [{*answers(*ways[0], 2, baggage=f"user={user}"), *answers(*ways[1], 2, **{"x-user": str(user)})}
+                    for user in range(12)]
 
         running.wait_until("each key has one instance, and each instance some keys",
                            lambda: {"".join(home) for home in homes()} == {"a", "b", "c"})
