@@ -429,6 +429,12 @@ class Refusals(WithTargets):
         self.assertNotIn("SQLite numbers", self.migrate(*words, "--replace"))
         self.assertEqual(self.sql("insert into keys.x default values returning id"), "6")
 
+    def test_the_password_may_come_from_the_environment(self) -> None:
+        self.make_service("login")
+        url = self.postgres.url.replace(f":{self.postgres.password}@", "@")
+        self.assertIn("both sides are equal", skerry(*self.command("--database", url, "--skip-table", "login.search"),
+                                                     through=("env", f"PGPASSWORD={self.postgres.password}")))
+
     def test_only_the_way_back_needs_a_confirmation(self) -> None:
         self.make_service("back")
         migrating = self.project.read_text()

@@ -111,7 +111,10 @@ Result<std::vector<MigrationCommand>> plan_migrations(const DevSettings& setting
   unused.kafka = "broker.invalid:9092";
   std::vector<MigrationCommand> commands;
   for (const ServiceEntry* service : database.entries) {
-    Result<LaunchPlan> plan = plan_launch(settings, *service, unused);
+    // Only a service with a PostgreSQL database inherits libpq's variables, such as PGPASSWORD.
+    ServiceEntry moved = *service;
+    moved.env["SKERRY_DATABASE"] = url;
+    Result<LaunchPlan> plan = plan_launch(settings, moved, unused);
     if (!plan) return fail(std::move(plan));
     const Result<release::ReleasePlans> versions = release::plans_of_releases(settings.data, *plan);
     if (!versions) return fail(versions.error());
@@ -120,7 +123,6 @@ Result<std::vector<MigrationCommand>> plan_migrations(const DevSettings& setting
         // A release that cannot start matters only if its migrations are needed, and then fails there.
         ProcessOptions program = version.instance.expanded_program().value_or(version.instance.program);
         program.environment["OTEL_EXPORTER_OTLP_ENDPOINT"] = "none";
-        program.environment["SKERRY_DATABASE"] = url;
         commands.push_back({std::move(program), part == &versions->earlier});
       }
     }
