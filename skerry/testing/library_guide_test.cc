@@ -97,12 +97,21 @@ TEST(HttpGuideService, adds_finds_lists_and_deletes_books) {
   EXPECT_EQ(added.status, 201);
   EXPECT_EQ(skerry::testing::header(added, "location"), "/books/1");
   EXPECT_EQ(books.get("/books/1").body.bytes(), R"({"id":1,"title":"Ulysses","year":1922})");
-  EXPECT_EQ(books.post("/books", R"({"title":""})").status, 400);
-  EXPECT_EQ(books.post("/books", R"({"title":"Ulysses"})").status, 409);
-  EXPECT_TRUE(books.get("/books/7").body.bytes().contains("no book 7"));
+  const auto shown = [](const http::Response& response) {
+    const std::string& body = response.body.bytes();
+    return fmt::format("{} {}", response.status, body.substr(0, body.find(R"(,"trace_id")")));
+  };
+  EXPECT_EQ(shown(books.post("/books", R"({"title":""})")),
+            R"(400 {"error":{"code":"INVALID_ARGUMENT","message":"title: expected at least 1 character",)"
+            R"("details":{"field":"title"})");
+  EXPECT_EQ(shown(books.post("/books", R"({"title":"Ulysses"})")),
+            R"(409 {"error":{"code":"ALREADY_EXISTS","message":"such an item already exists")");
+  EXPECT_EQ(shown(books.get("/books/7")), R"(404 {"error":{"code":"NOT_FOUND","message":"no book 7")");
   EXPECT_EQ(books.post("/books", R"({"title":"Orlando"})").status, 201);
-  EXPECT_TRUE(books.get("/books?limit=1").body.bytes().starts_with(R"({"items":[{"id":1,)"));
-  EXPECT_TRUE(books.get("/news").body.bytes().contains("welcome"));
+  EXPECT_EQ(books.get("/books?limit=1").body.bytes(),
+            R"({"items":[{"id":1,"title":"Ulysses","year":1922}],"next_cursor":"31"})");
+  EXPECT_EQ(books.get("/news").body.bytes(), "event: greeting\ndata: welcome\n\n");
+  EXPECT_TRUE(books.get("/openapi.json").body.bytes().contains("getBooksById"));
   EXPECT_EQ(books.del("/staff/books/1").status, 401);
   EXPECT_EQ(books.del("/staff/books/1", {{"x-api-key", "secret"}}).status, 204);
 }
@@ -131,6 +140,7 @@ TEST(ServiceGuide, greets_with_its_flag_and_is_ready) {
   skerry::testing::TestService visits("visits", set_up_visits, {.arguments = {"--greeting", "Hi"}});
   EXPECT_EQ(visits.post("/visits/Ada").body.bytes(), "Hi, Ada");
   EXPECT_EQ(visits.get("/health").body.bytes(), R"({"status":"ok"})");
+  EXPECT_EQ(visits.get("/ready").body.bytes(), R"({"ready":true,"conditions":{"started":true}})");
 }
 
 struct Payment {

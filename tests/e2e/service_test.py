@@ -80,7 +80,7 @@ class Readiness(Standalone):
     def test_service_and_gateway_are_unready_until_they_first_reach_the_registry(self) -> None:
         etcd = self.server("etcd")
         running.suspend(etcd.pid)
-        service = self.start(binary("e2e-lazy"), "--etcd", etcd.url)
+        service = self.start(binary("e2e-lazy"), "--etcd", etcd.url, "--require-config=false")
         service.admin = "http://" + service.wait_for(r'"admin":"([^"]+)"')[1]
         gateway = self.server("gateway", self.project(), "--etcd", etcd.url)
         self.assertEqual((service.ready(), gateway.ready()), (False, False))
