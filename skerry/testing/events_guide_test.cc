@@ -23,7 +23,7 @@ BOOST_DESCRIBE_STRUCT(PaymentOverdue, (), (id))
 
 void set_up_orders(Service& app) {
   sql::Database& db = app.database({"create table orders (id text primary key, cents bigint not null)"});
-  app.post("/orders", [&](http::FromJson<OrderPlaced> order) -> Task<OrderPlaced> {
+  app.post("/orders", [&app, &db](http::FromJson<OrderPlaced> order) -> Task<OrderPlaced> {
     co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
       co_await tx.execute("insert into orders values (?, ?)", order->id, order->cents);
       co_await app.publish(tx, "orders", *order, order->id);
