@@ -5,12 +5,16 @@ import re
 import shutil
 import signal
 import subprocess
+import sys
 
 import chromium
 import operating
 import running
 import standalone
 from running import wait_until
+
+sys.path.append(str(running.ROOT / "tests/conformance/kafka"))
+from wire_client import WireClient  # noqa: E402
 
 LETTERS = "events/dead-letters/parcels/courier"
 CONFIRM = "dialog[open] button[type=submit]"
@@ -213,6 +217,45 @@ class ExposedAdminPort(standalone.Standalone):
                 self.assertEqual(answer.status, expected, (path, answer.body))
             courier.send_signal(signal.SIGTERM)
             courier.wait()
+
+
+class ShortRetention(standalone.Standalone):
+    def test_a_group_that_is_away_for_longer_than_the_retention_loses_nothing(self):
+        skerry, address = standalone.binary("skerry"), running.free_address()
+        broker = self.start(skerry, "kafka", "--listen", address, "--maintenance-interval-ms", "50",
+                            "--max-unread-bytes", "1000")
+        broker.wait_for(re.escape(address))
+        client = WireClient(address)
+        client.create_topic("parcels", {"retention.ms": "500"})
+        courier = self.start(standalone.binary("e2e-courier"), "--kafka", address)
+        url, admin = courier.wait_for(r'"address":"([^"]+)","admin":"([^"]+)"').groups()
+        courier.url, courier.admin = f"http://{url}", f"http://{admin}"
+        courier.wait_until("it is ready", courier.ready)
+
+        def post(text):
+            self.assertEqual(running.request(courier.url, "POST", "/parcels", {"text": text, "key": "k"}).status, 204)
+
+        def group(action):
+            subprocess.run([skerry, "ctl", "group", action, "courier", "--kafka", address], check=True,
+                           capture_output=True, timeout=running.LIMIT_SECONDS, env=standalone.environment())
+
+        def has_committed():
+            post("early")
+            return (client.committed("parcels", "courier") or 0) > 0
+
+        wait_until("the group has a commit", has_committed)
+        group("pause")
+        texts = []
+
+        def is_refused():
+            texts.append(str(len(texts)))
+            post(texts[-1])
+            return "that the consumer group courier has not read" in broker.output()
+
+        wait_until("the topic is full", is_refused)
+        group("resume")
+        wait_until("all are handled", lambda: texts[-1] in courier.get("/parcels").json)
+        self.assertEqual([text for text in courier.get("/parcels").json if text != "early"], texts)
 
 
 if __name__ == "__main__":
