@@ -8,9 +8,11 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/json.h"
 #include "skerry/kafka/internal/model.h"
 #include "skerry/kafka/internal/record_sender.h"
+#include "skerry/kafka/internal/topic_changes.h"
 #include "skerry/queue/internal/layout.h"
 #include "skerry/queue/storage/kafka_subscription.h"
 #include "skerry/queue/storage/watchful_member.h"
@@ -46,6 +48,14 @@ Task<> read_partition(kafka::Admin& admin, kafka::TopicPartition partition, kafk
       if (!more) co_return;
     }
   }
+}
+
+// The topic never expires. The removals stand if this fails, and the next one tries again.
+Task<> delete_removed(kafka::Admin& admin, kafka::TopicPartition dead, std::int64_t end) {
+  const Result<> deleted = co_await kafka::internal::delete_records_before(admin.options(), dead, end).result();
+  if (deleted) co_return;
+  log::warning("the data of redriven and discarded tasks stays in Kafka, because it could not be deleted",
+               {{"topic", dead.topic}, {"error", deleted.error().to_string()}});
 }
 
 class ConsumerMember final : public GroupMember {
@@ -210,25 +220,32 @@ Task<> KafkaStorage::sweep_dead(std::size_t limit, Visitor visit) {
   const auto admin = co_await kafka::Admin::create({.connection = broker_.connection});
   const kafka::TopicPartition dead{name_of(kDeadLane), 0};
   const kafka::Watermarks range = co_await admin->watermarks(dead);
-  std::set<std::string> present;
+  std::set<std::int64_t> present;
   co_await read_partition(*admin, dead, range, [&](kafka::Record record) -> Task<bool> {
     if (record.header(kRemovalHeader) != nullptr) {
-      present.erase(record.key.value_or(""));
+      present.erase(parse_number<std::int64_t>(record.key.value_or("")).value_or(-1));
     } else {
-      present.insert(std::to_string(record.offset));
+      present.insert(record.offset);
     }
     co_return true;
   });
-  std::size_t left = std::min(limit, present.size());
+  const std::size_t found = present.size();
+  std::size_t left = std::min(limit, found);
   if (left == 0) co_return;
   co_await read_partition(*admin, dead, range, [&](kafka::Record record) -> Task<bool> {
     kafka::Record removal{.topic = dead.topic, .partition = dead.partition, .key = std::to_string(record.offset)};
-    if (!present.contains(*removal.key)) co_return true;
+    const std::int64_t offset = record.offset;
+    if (!present.contains(offset)) co_return true;
     removal.headers.push_back({std::string(kRemovalHeader), "true"});
     const Verdict verdict = co_await visit(unpack_record(std::move(record)));
-    if (verdict.remove) co_await send(std::move(removal));
+    if (verdict.remove) {
+      co_await send(std::move(removal));
+      present.erase(offset);
+    }
     co_return --left > 0 && !verdict.last;
   });
+  if (present.size() < found && kafka::internal::current_model() == nullptr)
+    co_await delete_removed(*admin, dead, present.empty() ? range.end : *present.begin());
 }
 
 }  // namespace skerry::queue::internal

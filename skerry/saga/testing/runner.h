@@ -126,7 +126,7 @@ class RunnerTest : public ::testing::Test {
       Runner runner(*db, options);
       co_await runner.create_tables();
       co_await runner.add(definition);
-      co_await with_scope([&](Scope& scope) -> Task<> {
+      (void)co_await with_scope([&](Scope& scope) -> Task<> {
         scope.go([&]() { return runner.run(); });
         const Result<> ended = co_await body(*db, runner).result();
         EXPECT_TRUE(ended.has_value()) << ended.error().to_string();

@@ -513,6 +513,23 @@ TEST_F(KafkaQueue, only_finished_tasks_are_deleted) {
       {.partitions = 1});
 }
 
+TEST_F(KafkaQueue, a_discarded_task_is_deleted_once_no_older_one_is_left) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    const auto admin = co_await kafka::Admin::create(admin_options_);
+    const kafka::TopicPartition dead{jobs.name() + ".dead", 0};
+    for (const char* name : {"a", "b"}) co_await jobs.push({name});
+    const auto handler = record([](std::string) -> Task<> { co_await Error::invalid_argument("no"); });
+    co_await race(jobs.work(handler), skerry::testing::eventually(
+                                          [&]() -> Task<bool> { co_return (co_await jobs.dead_tasks()).size() == 2; }));
+    const std::vector<queue::DeadTask> tasks = co_await jobs.dead_tasks();
+    co_await jobs.discard(tasks.at(1).id);
+    EXPECT_EQ((co_await admin->watermarks(dead)).first, 0);
+    co_await jobs.discard(tasks.at(0).id);
+    EXPECT_GE((co_await admin->watermarks(dead)).first, 2);
+    EXPECT_TRUE((co_await jobs.dead_tasks()).empty());
+  });
+}
+
 TEST_F(KafkaQueue, workers_delete_no_record_of_others_before_kafka_would) {
   with_queue(
       [&](Jobs jobs) -> Task<> {
