@@ -7,7 +7,7 @@ skerry_library(saga
         saga_state_machine_test.cc runner/crash_test.cc runner/recovery_test.cc runner/table_test.cc
         runner/telemetry_test.cc runner/transit_test.cc
   ON_POSTGRES Runner*:SagaAdmin.*:SagaBarrier.*:SagaCrash.*:SagaGuide.*:SagaTable.*
-  TEST_DEPS skerry::disk skerry_sql_testing)
+  TEST_DEPS skerry::disk skerry_sql_testing skerry::testing_service)
 
 skerry_fuzzer(saga SRC saga_fuzzer.cc DEPS skerry::saga CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/saga)
 skerry_header_samples(saga SRC header_samples.cc)

@@ -6,6 +6,7 @@
 #include "skerry/saga/admin.h"
 #include "skerry/saga/barrier.h"
 #include "skerry/saga/testing/runner.h"
+#include "skerry/testing/test_service.h"
 
 namespace skerry::saga_guide {
 namespace {
@@ -103,6 +104,27 @@ Task<> accept(sql::Database& db, saga::Runner& sagas, std::string id, Purchase p
     co_await tx.execute("insert into purchases (id, status) values (?, 'accepted')", id);
     co_await sagas.start(tx, "purchase", id, purchase);
   });
+}
+
+std::shared_ptr<saga::Runner> set_up_sagas(Service& app, Logistics& logistics, Outbox& outbox) {
+  sql::Database& db = app.database({"create table purchases (id text, status text, reason text, tracking text)"});
+  auto sagas = std::make_shared<saga::Runner>(db);
+  app.on_start([&, sagas]() -> Task<> {
+    co_await sagas->create_tables();
+    co_await sagas->add(purchase_saga(logistics, outbox));
+    co_await saga::add_admin_routes(app.admin_routes(), *sagas);
+  });
+  app.background("sagas", [sagas] { return sagas->run(); });
+  return sagas;
+}
+
+TEST(SagaService, sends_the_first_command_of_a_purchase) {
+  Logistics logistics;
+  Outbox outbox;
+  std::weak_ptr<saga::Runner> sagas;
+  skerry::testing::TestService shop("shop", [&](Service& app) { sagas = set_up_sagas(app, logistics, outbox); });
+  EXPECT_TRUE(shop.run([&] { return accept(shop.app().database(), *sagas.lock(), "p1", {.sku = "pear"}); }));
+  EXPECT_EQ(outbox.events.at(0).work, "p1/charge");
 }
 
 class SagaGuide : public saga::RunnerTest {
