@@ -55,7 +55,7 @@ class Queue {
   };
 
   /// The queue is created in the broker on first use. The name consists of letters, digits, '.', '_' and '-'.
-  Queue(std::shared_ptr<Broker> broker, std::string name, Options options = {})
+  Queue(std::shared_ptr<Broker> broker, std::string name, const Options& options = {})
       : queue_(std::make_shared<internal::UntypedQueue>(std::move(broker), std::move(name), options)) {}
 
   const std::string& name() const { return queue_->name(); }

@@ -227,7 +227,7 @@ class Service {
   /// Returns a work queue for tasks of type T, on RabbitMQ if --amqp is set and otherwise on the Kafka broker. Include
   /// skerry/queue/queue.h and link skerry::service_queue (docs/build/queues.md). Call before run() or in on_start.
   template <class T>
-  queue::Queue<T> queue(std::string name, typename queue::Queue<T>::Options options = {}) {
+  queue::Queue<T> queue(std::string name, const typename queue::Queue<T>::Options& options = {}) {
     queue::Queue<T> tasks(queue_broker(), std::move(name), options);
     if (options.database != nullptr) {
       on_start([tasks] { return tasks.open(); });
