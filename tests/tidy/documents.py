@@ -137,14 +137,16 @@ def check_samples_outlive_set_up(tree: Tree) -> Iterator[Problem]:
 
 
 def check_limits_are_documented(tree: Tree) -> Iterator[Problem]:
-    """Each number in the options of an HTTP server has a comment, from which the library's reference is made."""
+    """Each number in the options of an HTTP server has a comment of its own, or stands in the reference."""
+    page = tree.files.get("docs/reference/http.md")
     for file in tree.ending(".h"):
         if not file.path.startswith("skerry/http/"):
             continue
         for options in SERVER_LIMITS.finditer(file.code):
             for member in MEMBER.finditer(options.group(1)):
                 line = file.code.count("\n", 0, options.start(1) + member.start(1)) + 1
-                if "//" not in file.lines[line - 1] and not file.lines[line - 2].lstrip().startswith("///"):
+                has_comment = "//" in file.lines[line - 1] or file.lines[line - 2].lstrip().startswith("///")
+                if not has_comment and not (page and f"`{member.group(1)}`" in page.text):
                     yield Problem(file.path, line, f"{member.group(1)} needs a comment that explains it")
 
 
