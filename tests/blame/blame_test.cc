@@ -189,20 +189,29 @@ TEST_F(Blame, a_handler_blames_its_client_only_for_the_short_list) {
   }
 }
 
-TEST_F(Blame, an_overloaded_service_is_the_fault_of_its_caller_over_grpc_too) {
+TEST_F(Blame, an_overload_and_an_oversized_answer_over_grpc_are_the_fault_of_the_caller) {
   const auto echo = std::make_shared<testing::EchoServiceFake>();
-  echo->on_Echo = [](testing::EchoRequest) -> Task<testing::EchoResponse> {
-    co_return Error::resource_exhausted("busy").with_detail("reason", "OVERLOADED");
+  echo->on_Echo = [](testing::EchoRequest request) -> Task<testing::EchoResponse> {
+    if (request.text() == "busy") co_return Error::resource_exhausted("busy").with_detail("reason", "OVERLOADED");
+    testing::EchoResponse response;
+    response.set_text(std::string(5 << 20, 'x'));
+    co_return response;
   };
   testing::TestService busy("busy", [&](Service& app) { app.serve<testing::EchoService>(echo); });
   const auto set_up = [&](Service& app) {
-    app.post("/",
-             [client = app.client<testing::EchoService>(busy.address())]() -> Task<> { co_await client->Echo({}); });
+    const auto client = app.client<testing::EchoService>(busy.address());
+    app.post("/{text}", [client](http::Request request) -> Task<> {
+      testing::EchoRequest call;
+      call.set_text(request.param("text"));
+      co_await client->Echo(call);
+    });
   };
   testing::TestService front("front", set_up, {.environment = {{"SKERRY_INTERNAL_HOSTS", "127.0.0.1"}}});
-  const http::Response response = front.post("/");
-  EXPECT_EQ(response.status, 503);
-  EXPECT_FALSE(response.body.bytes().contains("OVERLOADED"));
+  for (const char* path : {"/busy", "/large"}) {
+    const http::Response response = front.post(path);
+    EXPECT_EQ(response.status, 503) << path;
+    EXPECT_FALSE(response.body.bytes().contains("OVERLOADED"));
+  }
 }
 
 // The step fails once. A refusal cancels its saga, and after any other error the second attempt completes it.

@@ -42,7 +42,7 @@ class FirstUseAfterRun(Standalone):
         channels = running.request(self.lazy.admin, "GET", "/debug/grpc").json["channels"]
         self.assertEqual([channel["target"] for channel in channels], ["echo"])
         self.put("/skerry/config/public/grpc/echo", '{"methodConfig": [{"name": [{}], "maxRequestMessageBytes": 1}]}')
-        wait_until("the limit applies", lambda: self.lazy.get("/grpc").status == 429)
+        wait_until("the limit applies", lambda: self.lazy.get("/grpc").status == 503)
         self.assertEqual(self.lazy.stop(), 0)
 
     def test_a_configuration_follows_the_registry(self) -> None:

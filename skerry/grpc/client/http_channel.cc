@@ -14,6 +14,7 @@
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/internal/refused_calls.h"
+#include "skerry/http/limit.h"
 #include "skerry/telemetry/ambient.h"
 
 namespace skerry::grpc {
@@ -52,7 +53,7 @@ Result<> check_size(std::string_view frame, const CallAttempt& attempt) {
   if (attempt.rules == nullptr || !attempt.rules->request_message_bytes_max) return {};
   const std::size_t max = *attempt.rules->request_message_bytes_max;
   if (frame.size() - kMessagePrefixBytes <= max) return {};
-  return fail(Error::resource_exhausted("the request exceeds maxRequestMessageBytes ({})", max));
+  return fail(Error::resource_exhausted("the request exceeds maxRequestMessageBytes ({})", max).as_server_fault());
 }
 
 /// Sends requests as they arrive. Write errors are ignored here, because the exchange fails with the cause.
@@ -108,8 +109,11 @@ Error local_view(Error error) {
 Error with_origin(Error error, std::string_view target) {
   const auto left = time_left();
   if (error.is_server_fault() || (left && left->count() <= 0)) return error;
-  if (!http::internal::SystemBoundary::is_outside(target)) return http::internal::blame_for_overload(std::move(error));
-  return http::internal::as_outside_error(std::move(error), target);
+  if (http::internal::SystemBoundary::is_outside(target))
+    return http::internal::as_outside_error(std::move(error), target);
+  // A handler's client did not choose the size of the messages between two services.
+  if (!error.detail(http::kLimitDetail).empty()) return std::move(error).as_server_fault();
+  return http::internal::blame_for_overload(std::move(error));
 }
 
 void write_span(http::Headers& headers, const telemetry::SpanContext& span, std::string_view target) {
