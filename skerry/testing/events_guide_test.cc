@@ -59,7 +59,7 @@ Task<> expect_payment(Service& app, sql::Transaction& tx, std::string id) {
 }
 
 Task<bool> note_payment(Service& app, sql::Transaction& tx, std::string id) {
-  return app.events()->cancel(tx, "overdue/" + id);
+  co_return co_await app.events()->cancel(tx, "overdue/" + id);
 }
 
 std::int64_t count_rows(testing::TestService& service, std::string table) {
