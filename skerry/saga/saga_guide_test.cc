@@ -109,7 +109,7 @@ Task<> accept(sql::Database& db, saga::Runner& sagas, std::string id, Purchase p
 std::shared_ptr<saga::Runner> set_up_sagas(Service& app, Logistics& logistics, Outbox& outbox) {
   sql::Database& db = app.database({"create table purchases (id text, status text, reason text, tracking text)"});
   auto sagas = std::make_shared<saga::Runner>(db);
-  app.on_start([&, sagas]() -> Task<> {
+  app.on_start([&app, &logistics, &outbox, sagas]() -> Task<> {
     co_await sagas->create_tables();
     co_await sagas->add(purchase_saga(logistics, outbox));
     co_await saga::add_admin_routes(app.admin_routes(), *sagas);
@@ -161,7 +161,7 @@ TEST_F(SagaGuide, the_example_buys_until_the_money_is_gone_and_cancels_with_a_re
     co_await sagas.add(purchase_saga(logistics_, outbox_));
     http::Routes admin;
     co_await saga::add_admin_routes(admin, sagas);
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() { return sagas.run(); });
       co_await accept(*db, sagas, "p1", {.sku = "pear"});
       co_await accept(*db, sagas, "p2", {.sku = "pear"});

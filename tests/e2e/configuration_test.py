@@ -34,12 +34,12 @@ class Start(Standalone):
         registry = self.registry()
         self.publish(max_items=1)
         self.publish(max_items=2, downstream_timeout_ms=90_000)
-        first = self.order("a", "--require-config")
+        first = self.order("a")
         self.assert_limit(first, 1)
         first.close()
         registry.close()
 
-        restarted, new = self.order("a", "--require-config"), self.order("b", "--require-config")
+        restarted, new = self.order("a"), self.order("b")
         self.assert_limit(restarted, 1)
         new.wait_for("waiting for a usable configuration")
         self.assertNotIn('"address"', new.output())
@@ -47,9 +47,23 @@ class Start(Standalone):
         self.assert_limit(new, 1)
 
     def test_a_service_that_waits_for_its_configuration_can_be_stopped(self) -> None:
-        waiting = self.order("a", "--require-config")
+        waiting = self.order("a")
         waiting.wait_for("waiting for a usable configuration")
         self.assertEqual(waiting.stop(), 0)
+
+    def test_set_keeps_the_other_fields_and_put_names_those_that_it_removes(self) -> None:
+        self.registry()
+
+        def config(*words: str, text: str = "") -> subprocess.CompletedProcess[str]:
+            return subprocess.run([binary("skerry"), "ctl", "config", *words, "--etcd", self.address], input=text,
+                                  text=True, capture_output=True, check=True, env=environment())
+
+        config("set", "runtime/order", "request_timeout_ms=2000")
+        config("set", "runtime/order", "log_level=debug")
+        self.assertEqual(json.loads(config("get", "runtime/order").stdout),
+                         {"request_timeout_ms": 2000, "log_level": "debug"})
+        replaced = config("put", "runtime/order", "-", text='{"log_level": "info"}')
+        self.assertIn("removes request_timeout_ms;", replaced.stderr)
 
     def test_a_rollback_looks_past_a_change_of_keys(self) -> None:
         self.registry()

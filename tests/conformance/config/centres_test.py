@@ -39,7 +39,8 @@ class OnCentre(centres.ProbeTest):
         super().setUp()
         self.name, self.shared = f"probe{secrets.token_hex(4)}", f"shared{secrets.token_hex(4)}"
         self.variables = self.centre.variables | {"SKERRY_CONFIG": f"{self.centre.url}&shared={self.shared}",
-                                                  "PROBE_NAME": self.name, "SKERRY_REQUIRE_CONFIG": "true"}
+                                                  "PROBE_NAME": self.name,
+                                                  "SKERRY_PLACEHOLDER_VARIABLES": "REGION,BAD,EXTRA"}
 
     def ctl(self, *words: str, stdin: str = "", fails: bool = False, **variables: str) -> str:
         done = subprocess.run([binary("skerry"), "ctl", "config", *words], input=stdin, capture_output=True, text=True,

@@ -73,7 +73,8 @@ def comparable(value: Any, key: str = "") -> Any:
 
 class Reading(ProbeTest):
     def read(self, url: str) -> Any:
-        probe = self.probe("spring-probe", SKERRY_CONFIG=url, **VARIABLES)
+        probe = self.probe("spring-probe", SKERRY_CONFIG=url, SKERRY_PLACEHOLDER_VARIABLES=",".join(VARIABLES),
+                           **VARIABLES)
         settings = comparable(probe.get("/config").json)
         probe.close()
         return "refused" if "rejected" in probe.output() else settings
