@@ -268,5 +268,15 @@ TEST_F(SubscriberOrderingTest, releases_events_that_were_parked_under_the_empty_
   });
 }
 
+TEST_F(SubscriberOrderingTest, skips_a_gap_after_the_clock_has_gone_back) {
+  run([](Bench& bench) -> Task<> {
+    by_sequence(bench);
+    publish_versions(bench, {2});
+    co_await bench.with_member([&] { return eventually([&] { return bench.count("parked") == 1; }); });
+    co_await bench.database.execute("update skerry_parked set parked_at = parked_at + 7200000");
+    co_await bench.with_member([&] { return eventually([&] { return bench.count("handled") == 1; }); });
+  });
+}
+
 }  // namespace
 }  // namespace skerry::events

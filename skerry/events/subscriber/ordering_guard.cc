@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "skerry/durable/internal/decisions.h"
 #include "skerry/durable/internal/rows.h"
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/events/storage/tables.h"
@@ -153,6 +154,8 @@ Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafk
                                                    SubscribeOptions options) const {
   const std::int64_t now = co_await sql::internal::DatabaseClock::read(executor);
   const std::int64_t horizon = now - options.park_limit.count();
+  // After the clock has gone back, an event may have been parked further ahead than it may wait.
+  const std::int64_t latest = now + durable::kMinClockJump.count();
   const auto limit = static_cast<std::int64_t>(options.max_parked);
   const std::string topic = partition.topic;
   const auto rows = co_await executor.query<ReleaseRow>(
@@ -164,8 +167,10 @@ Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafk
       "  where p.consumer = ? and p.topic = ? and p.partition = ? group by p.source, p.subject) as waiting "
       "join skerry_parked first on first.consumer = ? and first.topic = ? and first.source = waiting.source "
       "  and first.subject = waiting.subject and first.sequence = waiting.sequence "
-      "where waiting.sequence <= waiting.position + 1 or waiting.since <= ? or waiting.events > ? limit ?",
-      group_, topic, partition.partition, group_, topic, horizon, limit, kMaxReleasesPerSweep);
+      "where waiting.sequence <= waiting.position + 1 or waiting.since <= ? or waiting.since - ? > ? "
+      "or waiting.events > ? limit ?",
+      group_, topic, partition.partition, group_, topic, horizon, latest, options.park_limit.count(), limit,
+      kMaxReleasesPerSweep);
   std::vector<Release> releases;
   for (const ReleaseRow& row : rows) {
     std::optional<kafka::Record> record = load_or_report(row.record.bytes, "skerry_parked");

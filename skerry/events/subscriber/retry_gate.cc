@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/subscriber/retry_gate.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "skerry/events/dead_letters/letter_format.h"
@@ -61,7 +62,9 @@ Task<> RetryGate::settle(Outcome& outcome) {
   }
   delivery.delayed += *outcome.pause;
   if (!delivery.queued && delivery.delayed < max_in_place_delay_) co_return;
-  co_await queue().postpone(delivery, *outcome.pause);
+  const RetryPolicy& retry = handler_.parts().topics.at(delivery.record.topic).options.retry;
+  const auto delay = std::min<std::chrono::nanoseconds>(*outcome.pause, longest_queued_delay(retry.max));
+  co_await queue().postpone(delivery, delay);
   outcome.pause.reset();
 }
 

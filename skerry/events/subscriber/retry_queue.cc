@@ -3,9 +3,12 @@
 
 #include <boost/describe/class.hpp>
 
+#include <algorithm>
 #include <limits>
 
 #include "skerry/base/clock.h"
+#include "skerry/durable/internal/decisions.h"
+#include "skerry/durable/internal/rows.h"
 #include "skerry/events/replay/replay_format.h"
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/events/storage/tables.h"
@@ -250,6 +253,22 @@ Task<std::optional<kafka::Record>> RetryQueue::remove(kafka::Record& record) con
     if (!stored) co_return std::nullopt;
     co_return load_or_report(stored->bytes, "skerry_retries");
   });
+}
+
+std::chrono::milliseconds longest_queued_delay(std::chrono::milliseconds max_backoff) {
+  return std::clamp<std::chrono::milliseconds>(max_backoff, std::chrono::minutes(5), std::chrono::years(100));
+}
+
+Task<> RetryQueue::recall(kafka::TopicPartition partition, std::chrono::milliseconds longest_delay) const {
+  const std::int64_t now = co_await sql::internal::DatabaseClock::read(database_);
+  const std::int64_t latest = now + (longest_delay + durable::kMinClockJump).count();
+  const std::string beyond = "where consumer = ? and topic = ? and \"partition\" = ? and due_at > ?";
+  const auto found = co_await database_.one<std::int64_t>("select 1 from skerry_retries " + beyond + " limit 1", group_,
+                                                          partition.topic, partition.partition, latest);
+  if (!found) co_return;
+  sql::Statement update{"update skerry_retries set due_at = 0 " + beyond,
+                        sql::values(group_, partition.topic, partition.partition, latest)};
+  co_await durable::run_apart(database_, std::move(update));
 }
 
 Task<std::vector<kafka::Record>> RetryQueue::due(kafka::TopicPartition partition) const {

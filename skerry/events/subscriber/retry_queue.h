@@ -38,6 +38,9 @@ struct RetryPlace {
 };
 BOOST_DESCRIBE_STRUCT(RetryPlace, (), (era, record_offset, record_time, partition))
 
+/// The longest delay in the queue of a subscription with this RetryPolicy::max. It also limits a Retry-After.
+std::chrono::milliseconds longest_queued_delay(std::chrono::milliseconds max_backoff);
+
 /// The lane of a record, and the lock of a lane.
 std::int64_t retry_lane(const kafka::Record& record);
 sql::TransactionOptions retry_lane_lock(std::int64_t lane);
@@ -61,6 +64,8 @@ class RetryQueue {
   /// Removes the event, and returns the next one of its lane.
   Task<std::optional<kafka::Record>> remove(kafka::Record& record) const;
 
+  /// Makes the events due that would wait far longer than any delay, because the clock has gone back.
+  Task<> recall(kafka::TopicPartition partition, std::chrono::milliseconds longest_delay) const;
   /// Up to kMaxDueRetries events, those that have been due for longest.
   Task<std::vector<kafka::Record>> due(kafka::TopicPartition partition) const;
   Task<std::int64_t> count(kafka::TopicPartition partition) const;

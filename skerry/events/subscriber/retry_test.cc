@@ -391,5 +391,17 @@ TEST_F(SubscriberRetryTest, tombstones_and_transaction_markers_are_passed_over_a
   });
 }
 
+TEST_F(SubscriberRetryTest, a_queued_event_is_retried_after_the_clock_has_gone_back) {
+  run([this](Bench& bench) -> Task<> {
+    use_queue(bench);
+    subscribe(bench, Code::kUnavailable);
+    bench.publish("bad", "a");
+    co_await bench.with_member([&] { return until_queued(bench, 1); });
+    co_await bench.database.execute("update skerry_retries set due_at = ?", internal::now_ms() + 7'200'000);
+    healed_ = true;
+    co_await bench.with_member([&] { return until_queued(bench, 0); });
+  });
+}
+
 }  // namespace
 }  // namespace skerry::events

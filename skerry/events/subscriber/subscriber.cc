@@ -385,6 +385,8 @@ Task<> Subscriber::sweep_retries(kafka::TopicPartition partition, bool may_have_
   const std::size_t limit = parts.topics.at(partition.topic).options.max_queued_retries;
   swept.queue_is_full[partition] = count > 0 && static_cast<std::size_t>(count) >= limit;
   if (count == 0) co_return;
+  const RetryPolicy& retry = parts.topics.at(partition.topic).options.retry;
+  co_await parts.store->retries.recall(partition, longest_queued_delay(retry.max));
   std::vector<kafka::Record> due = co_await parts.store->retries.due(partition);
   std::ranges::move(due, std::back_inserter(swept.due_retries));
 }
