@@ -27,7 +27,8 @@ class DevTest(unittest.TestCase):
     def test_wrong_use_prints_the_usage_and_exits_with_2(self):
         for arguments in ([], ["what"], ["test", "--what"], ["test", "a", "b"], ["build", "--what"], ["lint", "--what"],
                           ["fmt", "x"], ["fuzz"], ["fuzz", "json"], ["fuzz", "json", "x"], ["sim", "x"], ["docs", "x"],
-                          ["check", "--what"], ["conformance", "a", "b"], ["bench", "--what"], ["bench", "http", "--what"]):
+                          ["check", "--what"], ["conformance", "a", "b"], ["bench", "--what"],
+                          ["bench", "http", "--what"]):
             result = dev(*arguments)
             self.assertEqual(result.returncode, 2, arguments)
             self.assertIn("usage: ./dev COMMAND", result.stderr)
