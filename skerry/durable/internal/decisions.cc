@@ -2,8 +2,6 @@
 #include "skerry/durable/internal/decisions.h"
 
 #include <algorithm>
-#include <cstdlib>
-#include <utility>
 
 #include "skerry/base/check.h"
 
@@ -14,19 +12,6 @@ constexpr std::chrono::seconds kMinRecoveryTime{5};
 constexpr std::chrono::seconds kMaxRecoveryTime{90};
 
 }  // namespace
-
-void RetentionClock::distrust(std::int64_t since_ms, std::int64_t now_ms, Moment steady) {
-  lead_ms_ = std::max<std::int64_t>(lead_ms_ + now_ms - since_ms, 0);
-  if (now_ms > since_ms) jumped_at_ = steady;
-}
-
-std::int64_t RetentionClock::read(std::int64_t now_ms, Moment steady) {
-  const std::int64_t offset_ms = now_ms - steady.time_since_epoch() / std::chrono::milliseconds(1);
-  const std::int64_t jump_ms = offset_ms - std::exchange(offset_ms_, offset_ms).value_or(offset_ms);
-  if (std::abs(jump_ms) > kMinClockJump.count()) distrust(now_ms - jump_ms, now_ms, steady);
-  if (steady - jumped_at_ >= kProbation) lead_ms_ = 0;
-  return now_ms - lead_ms_;
-}
 
 Lease judge_lease(std::string_view owner, std::int64_t until_ms, std::string_view self, std::int64_t now_ms) {
   SKERRY_CHECK(!self.empty(), "the owner of a lease needs a name");

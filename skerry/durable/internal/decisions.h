@@ -16,26 +16,6 @@ using Moment = std::chrono::steady_clock::time_point;
 /// The due time of no work.
 inline constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
 
-/// A stored time that lies this much further ahead than it can was written before the clock was set back.
-inline constexpr std::chrono::milliseconds kMinClockJump{30'000};
-
-/// The time by which rows expire: the wall clock, except that it follows a jump ahead only after kProbation. So a clock
-/// that is wrong for a while deletes nothing.
-class RetentionClock {
- public:
-  static constexpr std::chrono::hours kProbation{24};
-
-  /// Counts the time between `since_ms` and `now_ms` as a jump.
-  void distrust(std::int64_t since_ms, std::int64_t now_ms, Moment steady);
-  std::int64_t read(std::int64_t now_ms, Moment steady);
-
- private:
-  /// The wall clock less the steady clock, at the last reading.
-  std::optional<std::int64_t> offset_ms_;
-  std::int64_t lead_ms_ = 0;
-  Moment jumped_at_;
-};
-
 /// An own lease stays kOwn after its end, until somebody else takes it.
 enum class Lease : std::uint8_t { kFree, kOwn, kTaken, kExpired };
 /// `owner` is empty if the row has none.

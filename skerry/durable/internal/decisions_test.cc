@@ -28,17 +28,6 @@ TEST(DurableDecisions, all_who_ask_within_an_interval_get_the_same_round) {
   EXPECT_EQ(round_after(first, first + 5'999ms), first + 6s);
 }
 
-TEST(DurableDecisions, rows_expire_by_a_clock_that_has_jumped_ahead_only_after_its_probation) {
-  constexpr std::int64_t kWeek = 7 * 86'400'000L;
-  RetentionClock clock;
-  EXPECT_EQ(clock.read(0, Moment(0s)), 0);
-  EXPECT_EQ(clock.read(kWeek + 1'000, Moment(1s)), 1'000);
-  EXPECT_EQ(clock.read(2'000, Moment(2s)), 2'000) << "corrected";
-  EXPECT_EQ(clock.read(-kWeek, Moment(3s)), -kWeek) << "an earlier time deletes less";
-  EXPECT_EQ(clock.read(4'000, Moment(4s)), 1'000 - kWeek);
-  EXPECT_EQ(clock.read(86'404'000, Moment(4s + RetentionClock::kProbation)), 86'404'000);
-}
-
 TEST(DurableDecisions, replies_get_more_time_after_a_long_outage_than_after_a_short_one) {
   Outage outage;
   EXPECT_FALSE(outage.delays_replies(Moment()));

@@ -122,12 +122,15 @@ TEST_F(Durable, pruning_goes_on_while_its_batches_are_full) {
 
 TEST_F(Durable, a_start_with_a_clock_that_is_ahead_expires_no_row) {
   run([](sql::Database& db) -> Task<> {
-    co_await db.execute("insert into chores values (1, '', 5000)");
+    constexpr std::int64_t kDay = 86'400'000;
+    const std::int64_t now = co_await sql::internal::DatabaseClock::read(db);
+    co_await db.execute("insert into chores values (1, '', ?)", now - kDay);
     Retention ahead(db, {"chores", "id", "due"}, 1h);
-    EXPECT_LT(co_await ahead.horizon(86'400'000), 5'000);
-    co_await db.execute("insert into chores values (2, '', 86400000)");
+    EXPECT_LT(co_await ahead.horizon(now), now - kDay);
+    co_await db.execute("insert into chores values (2, '', ?)", now);
     Retention right(db, {"chores", "id", "due"}, 1h);
-    EXPECT_EQ(co_await right.horizon(86'400'000), 82'800'000);
+    EXPECT_GT(co_await right.horizon(now), now - kDay);
+    EXPECT_LT(co_await right.horizon(now + kDay), now) << "only the database's clock has jumped";
   });
 }
 

@@ -5,10 +5,13 @@
 
 #include <chrono>
 
-#include "skerry/durable/internal/decisions.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/durable/internal/rows.h"
 
 namespace skerry::durable {
+
+/// The earlier of the database's time and this machine's `clock`, so that it takes both to be ahead for rows to expire.
+std::int64_t expiry_time(skerry::internal::RetentionClock& clock, std::int64_t database_ms);
 
 /// For one task at a time.
 class Retention {
@@ -16,15 +19,14 @@ class Retention {
   Retention(sql::Database& database, OldRows rows, std::chrono::milliseconds keep)
       : database_(database), rows_(rows), keep_(keep) {}
 
-  /// The rows from before the result have expired. If even the newest row has expired at the first call, the clock is
-  /// as likely to be wrong as the rows are to be old, so the time since that row counts as a jump.
+  /// The rows from before the result have expired. `now_ms` is the database's time.
   Task<std::int64_t> horizon(std::int64_t now_ms);
 
  private:
   sql::Database& database_;
   const OldRows rows_;
   const std::chrono::milliseconds keep_;
-  RetentionClock clock_;
+  skerry::internal::RetentionClock clock_;
   bool has_begun_ = false;
 };
 

@@ -7,6 +7,8 @@
 #include <iterator>
 #include <utility>
 
+#include "skerry/base/internal/clock_jumps.h"
+
 namespace skerry::durable {
 namespace {
 
@@ -22,6 +24,10 @@ BOOST_DESCRIBE_STRUCT(LeaseRow, (), (shard, owner, expires_at, wanted))
 std::string ShardLeases::query() const {
   return fmt::format("select {} as shard, owner, expires_at, wanted from skerry_outbox_lease",
                      shard_column(database_.engine()));
+}
+
+std::int64_t ShardLeases::latest_end(std::int64_t now_ms) const {
+  return now_ms + (duration_ + skerry::internal::kMinClockJump).count();
 }
 
 Result<LeaseView> ShardLeases::view_of(std::vector<sql::Row> rows) const {

@@ -53,7 +53,7 @@ class ShardLeases {
  private:
   std::string query() const;
   /// A lease that ends after this was written before the clock was set back.
-  std::int64_t latest_end(std::int64_t now_ms) const { return now_ms + (duration_ + kMinClockJump).count(); }
+  std::int64_t latest_end(std::int64_t now_ms) const;
   Result<LeaseView> view_of(std::vector<sql::Row> rows) const;
   /// In `assignments` and `condition`, ?1 is the owner, and the arguments of `assignments` begin at ?3.
   Task<LeaseView> change(Shards shards, Statements statements, sql::Statement assignments,

@@ -275,7 +275,7 @@ TEST_F(QueueOutboxOnPostgres, claims_and_keys_hold_between_instances_whose_clock
     co_await behind.add_alone(first, 1h);
     const auto claimed = co_await behind.claim(10, 1h);
     clock.system += 96h;
-    durable::RetentionClock expiry;
+    skerry::internal::RetentionClock expiry;
     co_await ahead.remove_expired_keys(expiry);
     const std::string holder = co_await ahead.add_alone(second, 1h);
     EXPECT_EQ(holder, "first");

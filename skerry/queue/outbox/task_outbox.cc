@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <map>
 
-#include "skerry/base/internal/clock_shift.h"
 #include "skerry/base/json.h"
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/durable/internal/receipt.h"
+#include "skerry/durable/internal/retention.h"
 #include "skerry/durable/internal/rows.h"
 #include "skerry/sql/database.h"
 #include "skerry/sql/internal/portable_script.h"
@@ -136,9 +136,9 @@ Task<> TaskOutbox::release_key(std::string key, std::string id) {
       {{"queue", queue_}, {"task", id}});
 }
 
-Task<> TaskOutbox::remove_expired_keys(durable::RetentionClock& expiry) {
+Task<> TaskOutbox::remove_expired_keys(skerry::internal::RetentionClock& expiry) {
   const std::int64_t wall = co_await clock_.synchronize(database_);
-  const std::int64_t now = expiry.read(wall, skerry::internal::expiry_now());
+  const std::int64_t now = durable::expiry_time(expiry, wall);
   co_await durable::run_apart(
       database_, {"delete from skerry_task_keys where queue = ? and expires_at <= ?", sql::values(queue_, now)});
 }
@@ -172,7 +172,7 @@ Task<> TaskOutbox::hide(std::vector<std::int64_t> positions, std::chrono::millis
 
 Task<> TaskOutbox::shorten_claims(std::chrono::milliseconds longest) {
   const std::int64_t now = co_await clock_.synchronize(database_);
-  const std::int64_t future = now + (longest + durable::kMinClockJump).count();
+  const std::int64_t future = now + (longest + skerry::internal::kMinClockJump).count();
   durable::RowsUpdate shorten{.table = durable::kTaskOutbox,
                               .key = "position",
                               .change = {"hidden_until = ?", sql::values(now + longest.count())},

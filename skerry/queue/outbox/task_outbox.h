@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "skerry/async/once.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/durable/internal/alarm.h"
 #include "skerry/queue/storage/envelope.h"
 #include "skerry/sql/internal/database_clock.h"
@@ -45,7 +46,7 @@ class TaskOutbox {
   Task<std::string> add_alone(Envelope task, std::chrono::milliseconds unique_timeout);
   /// Only logs a warning if the task does not hold the key.
   Task<> release_key(std::string key, std::string id);
-  Task<> remove_expired_keys(durable::RetentionClock& expiry);
+  Task<> remove_expired_keys(skerry::internal::RetentionClock& expiry);
 
   /// Hides up to `limit` rows from other claims for `duration`, and returns them. New rows come first.
   Task<std::vector<Claimed>> claim(int limit, std::chrono::milliseconds duration);

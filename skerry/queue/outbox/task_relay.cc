@@ -42,7 +42,7 @@ Task<> TaskRelay::maintain() {
                                                "Committed tasks that the broker does not have yet", {{"queue", name}});
   const telemetry::Gauge oldest =
       metrics.gauge("skerry_queue_outbox_oldest_seconds", "Age of the oldest task in the outbox", {{"queue", name}});
-  for (durable::RetentionClock expiry;;) {
+  for (skerry::internal::RetentionClock expiry;;) {
     const Result<TaskOutbox::Backlog> backlog = co_await outbox_.measure().result();
     if (backlog) {
       tasks.set(static_cast<double>(backlog->tasks));

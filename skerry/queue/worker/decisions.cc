@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/base/utf8.h"
-#include "skerry/durable/internal/decisions.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::queue::internal {
@@ -37,7 +37,7 @@ std::chrono::milliseconds remaining_hold(const Envelope& task, Lane lane, Time n
 
 void recall_retry(Envelope& task, Lane lane, Time now) {
   const std::chrono::milliseconds ahead = task.held_until - now - lane.hold;
-  if (task.failures() == 0 || ahead <= durable::kMinClockJump) return;
+  if (task.failures() == 0 || ahead <= skerry::internal::kMinClockJump) return;
   task.due -= ahead;
   task.held_until -= ahead;
 }

@@ -7,6 +7,7 @@
 #include "skerry/async/internal/periodic.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/durable/internal/receipt.h"
 #include "skerry/durable/internal/retention.h"
@@ -282,7 +283,8 @@ Task<> RunnerLoop::follow_clock() {
   constexpr int kLooksAfterJump = 3;
   co_await state_.synchronize_clock(state_.database());
   const std::int64_t now_ms = state_.now_ms();
-  if (std::exchange(last_house_ms_, now_ms) > now_ms + durable::kMinClockJump.count()) {
+  if (std::exchange(last_house_ms_, now_ms) >
+      now_ms + std::chrono::milliseconds(skerry::internal::kMinClockJump).count()) {
     future_looks_ = kLooksAfterJump;
     deferred_.clear();
   }

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "skerry/durable/internal/decisions.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/saga/key.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/upsert.h"
@@ -222,7 +222,7 @@ Task<> recall_from_future(sql::Database& database, std::int64_t now_ms, std::chr
                                                .choice = std::move(choice),
                                                .mysql_index = "skerry_saga_open"});
   };
-  const std::int64_t future_ms = now_ms + durable::kMinClockJump.count();
+  const std::int64_t future_ms = now_ms + std::chrono::milliseconds(skerry::internal::kMinClockJump).count();
   sql::Statement shorten{"lease_until_ms = ?", sql::values(now_ms + lease.count())};
   sql::Statement leased{"lease_until_ms > ?", sql::values(future_ms + lease.count())};
   co_await update_open(std::move(shorten), std::move(leased));

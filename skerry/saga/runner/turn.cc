@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/base/utf8.h"
 #include "skerry/durable/internal/receipt.h"
 #include "skerry/telemetry/log.h"
@@ -89,7 +90,8 @@ Task<std::optional<Turn>> Turn::load(RunnerState& state, sql::Transaction& tx, s
         "when steps change",
         row->id, row->version, row->definition);
   }
-  if (const std::int64_t ahead_ms = row->changed_ms - state.now_ms(); ahead_ms > durable::kMinClockJump.count())
+  if (const std::int64_t ahead_ms = row->changed_ms - state.now_ms();
+      ahead_ms > std::chrono::milliseconds(skerry::internal::kMinClockJump).count())
     move_timers_back(*progress, ahead_ms);
   co_return Turn(state, tx, *definition, *std::move(row), *std::move(progress));
 }
