@@ -15,8 +15,7 @@ from released import FOURTH, HERE, ctl, part_like, restore, start, unpack
 from running import wait_until
 
 
-# tidy: allow(skip) the archive holds a program for one architecture
-@unittest.skipUnless(platform.machine() == "x86_64", "the stored program is for x86-64")
+@unittest.skipUnless(platform.machine() == "x86_64", "needs x86-64")  # tidy: allow(skip) the stored program does
 class WithEdition(running.EndToEnd):
     EDITION, FROM_BACKUP = "2027", False
 
