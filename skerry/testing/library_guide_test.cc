@@ -152,10 +152,12 @@ void set_up_payments(Service& app) {
   sql::Database& db = app.database({"create table payments (cents integer not null)"});
   const auth::Guard guard(std::make_shared<auth::GatewayAuthenticator>());
 
-  const auto pay = [&db](http::FromJson<Payment> payment) -> Task<> {
+  http::RouteGroup api = app.routes().group("");
+  api.use(guard.middleware());
+  api.use(http::idempotent(db));
+  api.post("/payments", [&db](http::FromJson<Payment> payment) -> Task<> {
     co_await db.execute("insert into payments values (?)", payment->cents);
-  };
-  app.post("/payments", pay, {guard.middleware(), http::idempotent(db)});
+  });
 }
 
 TEST(IdempotencyGuide, a_repeated_payment_is_made_once) {
