@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "skerry/durable/internal/decisions.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/durable/internal/rows.h"
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/events/storage/tables.h"
@@ -155,7 +155,7 @@ Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafk
   const std::int64_t now = co_await sql::internal::DatabaseClock::read(executor);
   const std::int64_t horizon = now - options.park_limit.count();
   // After the clock has gone back, an event may have been parked further ahead than it may wait.
-  const std::int64_t latest = now + durable::kMinClockJump.count();
+  const std::int64_t latest = now + std::chrono::milliseconds(skerry::internal::kMinClockJump).count();
   const auto limit = static_cast<std::int64_t>(options.max_parked);
   const std::string topic = partition.topic;
   const auto rows = co_await executor.query<ReleaseRow>(

@@ -7,7 +7,7 @@
 #include <limits>
 
 #include "skerry/base/clock.h"
-#include "skerry/durable/internal/decisions.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/durable/internal/rows.h"
 #include "skerry/events/replay/replay_format.h"
 #include "skerry/events/storage/record_storage.h"
@@ -261,7 +261,7 @@ std::chrono::milliseconds longest_queued_delay(std::chrono::milliseconds max_bac
 
 Task<> RetryQueue::recall(kafka::TopicPartition partition, std::chrono::milliseconds longest_delay) const {
   const std::int64_t now = co_await sql::internal::DatabaseClock::read(database_);
-  const std::int64_t latest = now + (longest_delay + durable::kMinClockJump).count();
+  const std::int64_t latest = now + (longest_delay + skerry::internal::kMinClockJump).count();
   const std::string beyond = "where consumer = ? and topic = ? and \"partition\" = ? and due_at > ?";
   const auto found = co_await database_.one<std::int64_t>("select 1 from skerry_retries " + beyond + " limit 1", group_,
                                                           partition.topic, partition.partition, latest);
