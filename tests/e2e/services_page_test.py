@@ -13,8 +13,9 @@ SLEEPING = 197
 
 
 class ServicesPage(Supervised):
-    SERVICES = [{"name": "hello", "program": "hello", "zone": "eu-1", "tags": ["blue"]}, app("broken"), app("shipped"),
-                app("gated", health_check="http:/health"),
+    SERVICES = [{"name": "hello", "program": "hello", "zone": "eu-1", "tags": ["blue"]}, app("broken"),
+                app("shipped", restart_order="start_first"),
+                app("gated", health_check="http:/health", restart_order="start_first"),
                 app("lazy", scale={}), *[app(f"spare-{number}", scale={}) for number in range(SLEEPING)]]
     FILES = ["broken.crash"]
     UNTIL = "running without"
