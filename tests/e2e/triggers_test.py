@@ -104,7 +104,8 @@ class Triggers(unittest.TestCase):
                    {"path": "/private", "publish": "plain", "auth": "keys"},
                    {"path": "/events", "service": "sleeper"}]
         (folder / "skerry.yaml").write_text(json.dumps({
-            "gateway": {"auth": {"keys": {"api_key": True}}, "routes": routes}, "triggers": triggers,
+            "gateway": {"auth": {"keys": {"api_key": True}}, "routes": [{"auth": "none"} | route for route in routes]},
+            "triggers": triggers,
             "services": [{"name": "sleeper", "command": APP, "scale": {"min": 0, "idle_timeout": "10m"}}]}))
         cls.dev = cls.enterClassContext(running.Running(folder / "skerry.yaml", running.EndToEnd.binaries))
 
