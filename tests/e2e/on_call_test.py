@@ -37,7 +37,7 @@ class OnCall(InChromium):
     def setUpClass(cls) -> None:
         alerts = {"rule_files": ["rules.yaml"], "evaluation_interval": "1s", "inhibit_rules": [INHIBIT]}
         cls.start({"gateway": {"routes": ROUTES}, "services": SERVICES, "telemetry": {"alerts": alerts}},
-                  files={"rules.yaml": RULES}, SUPPLIED="hunter2")
+                  files={"rules.yaml": RULES}, SUPPLIED="hunter2", SKERRY_INHERITED="hunter2")
 
     def api(self, path: str, body: Json | None = None, status: int = 200, **parameters) -> Json:
         query = "?" + urllib.parse.urlencode(parameters, doseq=True) if parameters else ""
@@ -343,8 +343,9 @@ class OnCall(InChromium):
     def test_the_environment_is_shown_without_secrets(self) -> None:
         launch = self.api("project/services/hello/launch")
         values = {one["name"]: one["value"] for one in launch["environment"]}
-        self.assertEqual([values[name] for name in ("MODE", "OTHER", "API_TOKEN", "SUPPLIED", "SKERRY_ETCD")],
+        self.assertEqual([values[name] for name in ("MODE", "OTHER", "API_TOKEN", "SKERRY_INHERITED", "SKERRY_ETCD")],
                          ["plain", "${SUPPLIED}", "(hidden)", "(hidden)", self.dev.endpoints["etcd"]])
+        self.assertNotIn("SUPPLIED", values)
         self.assertNotIn("hunter2", json.dumps(launch))
 
     def seen_keys(self) -> list[str]:
