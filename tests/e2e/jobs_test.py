@@ -160,9 +160,14 @@ class Scaled(operating.Operating):
     def test_only_the_service_with_jobs_stays_awake(self) -> None:
         wait_until("it has started", lambda: self.get("jobs")["jobs"])
         wait_until("it runs beyond the idle timeout", lambda: len(self.get("jobs/jobs/tick")["runs"]) > 3)
-        reasons = {one["name"]: one.get("desired_reason") for one in self.ctl("ps")["services"]}
-        self.assertIn("recurring jobs", reasons["jobs"])
-        self.assertEqual(reasons["hello"], "no requests or events yet")
+
+        def services() -> dict[str, Json]:
+            return {one["name"]: one for one in self.ctl("ps")["services"]}
+
+        # Each program runs once at the start, to report its due work.
+        wait_until("the service without jobs sleeps", lambda: not services()["hello"]["instances"])
+        self.assertIn("recurring jobs", services()["jobs"]["desired_reason"])
+        self.assertTrue(services()["jobs"]["instances"])
 
 
 if __name__ == "__main__":
