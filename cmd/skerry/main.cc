@@ -402,6 +402,12 @@ std::string version_text() {
   return std::string(skerry::kVersion) + (commit.empty() ? "" : " (commit " + commit + ")");
 }
 
+void set_up_top_level(CLI::App& app) {
+  app.set_version_flag("--version", version_text());
+  app.require_subcommand(1);
+  app.failure_message(CLI::FailureMessage::help);
+}
+
 // Returns the exit code if the command line needs no further work.
 std::optional<int> parse_arguments(CLI::App& app, int argc, char** argv) {
   // The parser would only say that a command is required.
@@ -433,9 +439,7 @@ int main(int argc, char** argv) {
   if (!accepts_environment()) return kWrongUse;
   if (const std::optional<int> exit_code = run_service_command(argc, argv)) return *exit_code;
   CLI::App app("Skerry: a microservices platform in one process", "skerry");
-  app.set_version_flag("--version", version_text());
-  app.require_subcommand(1);
-  app.failure_message(CLI::FailureMessage::help);
+  set_up_top_level(app);
 
   platform::scaffold::NewOptions project;
   CLI::App* new_command = add_new_command(app, project);

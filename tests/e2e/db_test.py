@@ -15,7 +15,6 @@ from postgres_server import PROGRAMS, PostgresServer
 from running import LIMIT_SECONDS, EndToEnd, Running, clean_environment, main, wait_until
 
 PROJECT = """
-edition: 2027
 platform: {{database: "{database}"}}
 gateway:
   routes: [{{path_prefix: /notes, service: notes}}]

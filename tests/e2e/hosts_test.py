@@ -275,15 +275,20 @@ class Hosts(SeveralHosts):
         no_broker = {"etcd": shared["etcd"]}
         trigger = {"name": "notes", "topic": "notes", "service": "web"}
         for use, events in (("a trigger reads notes", {"triggers": [trigger]}),
-                            ("a route", {"gateway": PUBLISHING}),
-                            ("mailer", {"services": [{"name": "mailer", "program": "mailer"}], "gateway": {}})):
+                            ("a route", {"gateway": PUBLISHING})):
             self.assertRegex(refusal(platform=no_broker, **events), use + ".* its own event broker")
         self.assertIn("a common secret", refusal("192.0.2.1", variables={}))
         self.assertIn("expected the IP address", refusal("0.0.0.0"))
         self.assertIn("is loopback", refusal(platform=shared | {"etcd": "http://etcd.invalid:2379"}))
         self.assertIn("relay has slots", refusal(services=[WEB, RELAY | {"slots": 2}]))
-        self.assertIn("its own SQLite database",
-                      refusal(services=[{"name": "todo", "program": "todo"}], gateway={"routes": []}))
+        # A program shows only when it runs what it uses.
+        for name, platform, cause in (("mailer", no_broker, "its own event broker"),
+                                      ("todo", shared, "its own SQLite database")):
+            host = self.prepare("b" if name == "todo" else "c", platform=platform, gateway={"routes": []},
+                                services=[{"name": name, "program": name}]).start()
+            self.addCleanup(host.__exit__)
+            host.process.wait_for(f"(?s){name}-1 failed to start.*{cause}.*running without {name}-1")
+            self.assertEqual(host.stop(), 0)
 
     def test_hosts_without_events_need_no_broker_and_a_first_topic_is_refused(self):
         shared = self.project["platform"]

@@ -339,7 +339,7 @@ class Environments(Project):
         self.assertEqual(json.loads(got["SKERRY_SERVICE_CONFIG"]), {"n": 1, "s": "1", "m": 2})
         self.assertEqual((self.folder / "odd").read_text(), odd)
         self.assertNotIn("mock", self.ctl("ps"))
-        self.write(".env", "AT=/two\n")
+        self.write(".env", "AT=/two\nODD=\n")
         self.ctl("apply")
         wait_until("the gateway follows the variable", lambda: self.dev.request("GET", "/two").status == 200)
         self.write("skerry.live.yaml", overlay.replace("${AT}", "/three"))

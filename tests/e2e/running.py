@@ -77,8 +77,8 @@ def etcdctl(endpoint, *words):
 
 
 class Running:
-    """`skerry dev FILE` from entering to leaving. `data` is kept for the caller where it is given. `environment` is that
-    of `skerry`, which passes on SKERRY_*, OTEL_* and what a service names in its `env`."""
+    """`skerry dev FILE` from entering to leaving. `data` is kept for the caller where it is given. `environment` is
+    that of `skerry`, which passes on SKERRY_*, OTEL_* and what a service names in its `env`."""
 
     def __init__(self, project, binaries, options=(), data=None, environment=None, command="dev"):
         self.command = command

@@ -186,7 +186,7 @@ class InAProject(unittest.TestCase):
         project.write_text(json.dumps({
             "platform": {"mtls": True},
             "gateway": {"auth": {"staff": {"basic": {"users": {"ada": {"password_hash": HASH_OF_SECRET}}}}},
-                        "routes": [{"path_prefix": "/", "service": "caller"},
+                        "routes": [{"path_prefix": "/", "service": "caller", "auth": "none"},
                                    {"path_prefix": "/me", "service": "pair", "auth": "staff"}]},
             "services": [
                 {"name": "caller", "command": APP, "config": {"limit": 3, "mode": "a"},

@@ -10,6 +10,7 @@ import shutil
 import signal
 import subprocess
 
+from alerting import MockReceiver
 from logins import Logins, write_script
 from running import LIMIT_SECONDS, ROOT, EndToEnd, Running, free_address, main, wait_until
 from several_hosts import ADDRESSES, AT_ONCE, TOKEN, VARIABLES, WEB, SeveralHosts
@@ -225,18 +226,27 @@ class Pages(Standalone):
         self.built.write_text(self.built.read_text() + "# the next version\n")
 
     def test_one_server(self):
-        copy, start, release = blocks("one-server.md", "sh")
+        def script(word):
+            return next(block for block in blocks("one-server.md", "sh") if word in block)
+
         (self.laptop / "skerry.yaml").write_text(json.dumps(self.project))
-        (self.laptop / "skerry.production.yaml").write_text(blocks("one-server.md", "yaml")[0])
+        overlay = blocks("one-server.md", "yaml")[0].replace("/var/lib", str(self.folder))
+        (self.laptop / "skerry.production.yaml").write_text(overlay)
         self.add_server("todo.example", self.folder / "data")
-        self.follow(copy)
-        enable, _, rest = start.partition("\n")
-        self.assertIn("systemctl enable --now skerry", enable)
-        server = self.enterContext(Running(self.folder / "opt/skerry.yaml", EndToEnd.binaries,
-                                           ("--overlay", "production", "--output", "text"), self.folder / "data",
-                                           command="run"))
-        self.assertRegex(self.follow(rest.replace("http://todo.example:8080", server.endpoints["gateway"])),
-                         "(?s)world.*healthy")
+        # The other lines copy the package, and sign in.
+        self.follow("\n".join(line for line in script("scp ").splitlines() if "/opt/todo" in line))
+        receiver = self.enterContext(MockReceiver())
+        variables = dict(line.split("=") for line in script("SKERRY_OVERLAY").splitlines())
+        server = self.enterContext(Running(self.folder / "opt/skerry.yaml", EndToEnd.binaries, ("--output", "text"),
+                                           self.folder / "data", variables | {"ALERT_URL": receiver.url + "/hook"},
+                                           "run"))
+        self.assertEqual(server.request("GET", "/hello/world").status, 200)
+        wait_until("the first backup", lambda: list(self.folder.glob("skerry-backups/2*")))
+        self.follow("ssh todo.example " + script("ctl stop"))
+        self.assertIn("[FIRING:1] todo is stopped", wait_until(
+            "the alert", lambda: receiver.at("/hook"), 3 * LIMIT_SECONDS)[0].json["text"])
+        self.follow("ssh todo.example " + script("ctl start"))
+        release = script("ctl release")
         self.build_again()
         self.assertRegex(self.follow(release), r"(?s)runs the new version \(release 2, checksum \w+\).*runs release 1")
 

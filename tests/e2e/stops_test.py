@@ -187,7 +187,7 @@ class BesideTheOldInstance(Project):
         for name, work in (("first", ""), ("second", "until [ -e migrated ]; do sleep 0.1; done")):
             self.write(name, f"#!/bin/sh\necho skerry_starting\n{work}\nexec {self.SERVER}\n")
             (self.folder / name).chmod(0o755)
-        self.save(app("web") | {"command": ["./first"]})
+        self.save(app("web", restart_order="start_first", min_healthy_time="0s") | {"command": ["./first"]})
         self.start("run", "--output", "text", SKERRY_DEV_START_TIMEOUT="2")
         self.dev.process.wait_for("web-1 +ready")
         with concurrent.futures.ThreadPoolExecutor(1) as pool:

@@ -93,7 +93,8 @@ class Commands(Supervised):
         self.assertEqual(self.post("hello", "scale").status, 400)
 
     def test_live_tasks_are_listed(self) -> None:
-        self.assertGreater(len(self.api("/api/project/services/hello/tasks?instance=hello-2")["tasks"]), 0)
+        name = self.wait_for("hello", state="ready", changing=False)["instances"][1]["name"]
+        self.assertGreater(len(self.api(f"/api/project/services/hello/tasks?instance={name}")["tasks"]), 0)
 
     def test_drains_and_failed_checks_come_from_the_registry(self) -> None:
         self.ctl("instances", "register", "legacy", "old-1", "127.0.0.1:1", "--check", "ttl", "--zone", "eu-2")

@@ -123,13 +123,13 @@ class Evidence(Trials):
         self.assertEqual(self.dev.request("GET", "/moody/checkout").status, 200)
 
     def test_a_migration_at_the_start_is_found_to_have_broken_the_old_version_too(self):
-        self.launch(MOODY | {"restart_order": "stop_first"}, edition=2027)
+        self.launch(MOODY | {"restart_order": "stop_first"})
         with self.load("moody"):
             shown = self.release("moody", "breaking", *ENDLESS, code=1)
         self.assertRegex(shown.splitlines()[-1], "release 1 stays current, but is broken too: GET /moody/checkout fail")
 
     def test_a_plain_command_is_judged_by_the_gateway_and_unverified_without_work(self):
-        self.launch(PLAIN, edition=2027)
+        self.launch(PLAIN)
         shown = self.release("web", "", *QUICK)
         self.assertRegex(shown, "(?s)replaces ./server in the command.*release 2 is current, but unverified")
         self.assertIn("unverified", self.ctl("releases"))

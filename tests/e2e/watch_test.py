@@ -64,7 +64,7 @@ class WatchTest(unittest.TestCase):
             self.save("hello/main.cc", "hello", "second")
             self.wait_for_text("hello is second")
             wait_until("the new process answers", lambda: dev.request("GET", "/hello/ada").status == 200)
-            self.assertFalse(any(map(is_alive, before["hello"].values())))
+            wait_until("the old one has ended", lambda: not any(map(is_alive, before["hello"].values())))
             self.assertEqual(self.build_failure(), {})
             self.assertEqual(dev.pids("todo"), before["todo"])
 
