@@ -242,11 +242,11 @@ class Pages(Standalone):
                                            "run"))
         self.assertEqual(server.request("GET", "/hello/world").status, 200)
         wait_until("the first backup", lambda: list(self.folder.glob("skerry-backups/2*")))
-        self.follow("ssh todo.example " + script("ctl stop"))
+        self.follow("ssh todo.example " + script("skerry ctl stop"))
         self.assertIn("[FIRING:1] todo is stopped", wait_until(
             "the alert", lambda: receiver.at("/hook"), 3 * LIMIT_SECONDS)[0].json["text"])
-        self.follow("ssh todo.example " + script("ctl start"))
-        release = script("ctl release")
+        self.follow("ssh todo.example " + script("skerry ctl start"))
+        release = script("skerry ctl release")
         self.build_again()
         self.assertRegex(self.follow(release), r"(?s)runs the new version \(release 2, checksum \w+\).*runs release 1")
 
