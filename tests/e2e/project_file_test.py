@@ -182,8 +182,9 @@ class Check(unittest.TestCase):
               routes:
                 - {path: /a, service: a, auth: main, split: [{service: b, percent: 60}, {service: c, percent: @}]}
                 - {path: /b, url: 'https://b.example', upstream_tls: {ca: /tls/ca.crt}, auth: other}
-                - {path: /c, service: a, cache: {max_body_size: 100MiB}, rate_limit: [{requests: 5, per: 1s}]}
-                - {path: /d, service: '${SERVICE}'}
+                - {path: /c, service: a, cache: {max_body_size: 100MiB}, rate_limit: [{requests: 5, per: 1s}],
+                   auth: none}
+                - {path: /d, service: '${SERVICE}', auth: none}
             """)
         self.assert_mistakes(self.skerry(text.replace("@", "60"), *self.DEPLOY), "10:7: gateway.routes[0]")
         done = self.skerry(text.replace("@", "40"), *self.DEPLOY)
@@ -256,7 +257,7 @@ class Check(unittest.TestCase):
                 (gateway + ", auth: @}]}", "none", "mian", "unknown provider"),
                 (gateway + ", auth: {any_of: [@]}}]}", "main", "mian", "unknown provider"),
                 (gateway + "}], defaults: {auth: '@'}}", "${NAME}", "mian", "unknown provider"),
-                (gateway + ", hosts: ['@']}]}", "${A:-a}.${B}", "${A:-${B}}", "expected ${NAME}"),
+                (gateway + ", auth: main, hosts: ['@']}]}", "${A:-a}.${B}", "${A:-${B}}", "expected ${NAME}"),
                 ("telemetry: {logs: {retention: '@'}}", "${A}", "${env:A}", "expected ${NAME}")):
             with self.subTest(text):
                 done = self.skerry(text.replace("@", right), *self.DEPLOY)

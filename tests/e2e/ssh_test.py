@@ -241,6 +241,7 @@ class Pages(Standalone):
                                            self.folder / "data", variables | {"ALERT_URL": receiver.url + "/hook"},
                                            "run"))
         self.assertEqual(server.request("GET", "/hello/world").status, 200)
+        self.assertIn("healthy", self.follow("ssh todo.example skerry ctl status --data /var/lib/skerry"))
         wait_until("the first backup", lambda: list(self.folder.glob("skerry-backups/2*")))
         self.follow("ssh todo.example " + script("skerry ctl stop"))
         self.assertIn("[FIRING:1] todo is stopped", wait_until(
