@@ -23,6 +23,9 @@ struct Store {
   Task<> load();
 };
 
+// These tasks are only stored; task_misuse.cc checks that warning.
+#pragma clang diagnostic ignored "-Wunused-variable"
+
 void stored_tasks_that_dangle() {
   Task<> argument = by_reference("a");  // expected-error {{will be destroyed at the end of the full-expression}}
   Task<> object = Store().load();       // expected-error {{will be destroyed at the end of the full-expression}}

@@ -61,8 +61,8 @@ struct Pinned : std::suspend_never {
 
 Task<> a_stored_task_cannot_own_an_immovable_awaiter(Event& event) {
   co_await with_timeout(1s, Pinned());
-  Task<> owning = with_timeout(1s, event.wait());
-  Task<> dangling =
+  Task<> owning = with_timeout(1s, event.wait());  // expected-error {{unused variable 'owning'}}
+  [[maybe_unused]] Task<> dangling =
       with_timeout(1s, Pinned());  // expected-error {{will be destroyed at the end of the full-expression}}
 }
 
