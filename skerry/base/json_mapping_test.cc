@@ -122,7 +122,8 @@ TEST(JsonMapping, writes_the_fields_in_order_and_leaves_absent_ones_out) {
                               R"("balance":"least_loaded","namespace":"public","gift":false})");
 }
 
-TEST(JsonMapping, writes_invalid_utf8_unchanged_for_reader_to_reject) {
+TEST(JsonMapping, writes_invalid_utf8_for_storage_unchanged_for_reader_to_reject) {
+  const internal::JsonPurpose storage(internal::JsonPurpose::kStorage);
   const std::string text = to_json(Item{"\xff", 1, std::nullopt});
   EXPECT_EQ(text, "{\"sku\":\"\xff\",\"quantity\":1}");
   EXPECT_FALSE(parse_json<Item>(text).has_value());

@@ -93,7 +93,8 @@ TEST(Model, uuids_decimals_and_bytes_are_strings) {
   EXPECT_EQ(text_again<Uuid>("0193F0A1-0000-7000-8000-00000000000A"), "0193f0a1-0000-7000-8000-00000000000a");
   EXPECT_TRUE(text_again<Uuid>("7").starts_with("v: expected a UUID"));
   EXPECT_EQ(text_again<Decimal>("-12345678901234567890.10"), "-12345678901234567890.10");
-  for (const char* text : {"", "-", "1.", ".5", "1e3", "NaN", "1,5", "1.2.3"}) {
+  EXPECT_EQ(text_again<Decimal>("1e3"), "1000");
+  for (const char* text : {"", "-", "1.", ".5", "1e", "NaN", "1,5", "1.2.3"}) {
     EXPECT_TRUE(text_again<Decimal>(text).starts_with("v: expected a decimal")) << text;
   }
   EXPECT_EQ(to_json(Blob{"\xff"}), R"("/w==")");
