@@ -327,7 +327,7 @@ TEST_F(OtlpMetricsTest, an_exponential_histogram_is_native_only_by_the_setting) 
                                                                         .zero_count = 1,
                                                                         .positive = {{0, 1}, {1, 2}},
                                                                         .negative = {{3, 3}}}));
-    EXPECT_EQ(values_of(R"({__name__="e_count"})").size(), 2U);
+    EXPECT_EQ(values_of(R"({__name__="e_count"})"), (std::vector{0.0, 7.0, 7.0}));
   }
   EXPECT_EQ(store_->exemplars(std::vector{Matcher::equal("__name__", "e")}, {0, INT64_MAX}).size(), 1U);
   pass(std::chrono::seconds(1));
