@@ -862,10 +862,13 @@ Task<> ServiceState::run_queued(TaskQueue* queue) {
 Task<> ServiceState::run_start_hooks() {
   // A hook may add hooks, routes and configurations.
   for (std::size_t i = 0; const Hook* hook = element_at(start_hooks_, i); ++i) co_await (*hook)();
+  // Checked first, because refuse() only logs once the hooks are done.
+  co_await check_setup();
   {
     std::lock_guard lock(mutex_);
     start_hooks_done_ = true;
   }
+  // All configuration types are known, so this also finds the project file's unknown fields.
   co_await check_setup();
   co_await load_configs();
 }
