@@ -369,20 +369,21 @@ class UnderTheUnit(WithFolders):
         self.folder.chmod(0o755)
         lib, programs = self.folder / "lib", dynamic_user.usable_programs(self.folder)
         self.data, self.backups = lib / "skerry", lib / "skerry-backups"
-        with dynamic_user.Unit(self.project(), programs, lib) as unit:
+        without_logins = {"SKERRY_SERVICE_TOKEN": "none"}
+        with dynamic_user.Unit(self.project(), programs, lib, **without_logins) as unit:
             running.etcdctl(unit.endpoints["etcd"], "put", "key", "saved")
             self.back_up()
             running.etcdctl(unit.endpoints["etcd"], "put", "key", "later")
         first, = self.taken()
         unit.follow("backups.md", "## Restore on the same server")
         self.assertTrue(self.data.is_symlink())
-        with dynamic_user.Unit(self.project(), programs, lib) as unit:
+        with dynamic_user.Unit(self.project(), programs, lib, **without_logins) as unit:
             self.assertIn("saved", running.etcdctl(unit.endpoints["etcd"], "get", "key"))
         # systemd changes no owner inside a directory that has the right one.
         subprocess.run(["find", f"{self.data}/", "-mindepth", "1", "-delete"], check=True)
         skerry("restore", self.backups, "--data", self.data)
         project = self.project(backup={"directory": str(self.backups), "schedule": "@every 1s", "keep": 1})
-        with dynamic_user.Unit(project, programs, lib) as unit:
+        with dynamic_user.Unit(project, programs, lib, **without_logins) as unit:
             self.assertIn("saved", running.etcdctl(unit.endpoints["etcd"], "get", "key"))
             unit.process.wait_for(f"removed the expired backup {first.name}")
 

@@ -243,7 +243,9 @@ class Stores(WithData):
         self.assertRegex(self.refusal(), "real.db is no longer used.*changes from a server")
         self.confirm()
         self.assertIn("changes from a server", self.run_once())
-        self.assertIn("removed the expired backup", self.back_up())
+        self.assertIn("have shrunk", self.back_up())
+        self.assertEqual(skerry("backup", self.backups, "--data", self.data, "--keep", "1", "--include",
+                                self.folder / "real.db").count("removed the expired backup"), 2)
 
     def test_an_empty_system_displaces_no_backup(self):
         self.make_database()

@@ -260,8 +260,6 @@ class Schedule(WithRepository):
             self.assertNotIn(secret, system.output() + shown + str(receiver.posts))
 
     def test_a_start_sends_the_latest_backup_without_taking_another(self):
-        with self.system():
-            pass
         with self.scheduled("0 0 29 2 *", repository="unmounted") as system:
             system.process.wait_for("was not sent.*restic init")
         with self.scheduled("0 0 29 2 *") as system:
@@ -270,11 +268,13 @@ class Schedule(WithRepository):
 
     def test_an_empty_system_does_not_start_while_its_repository_cannot_be_read(self):
         shutil.rmtree(self.data)
-        with self.scheduled("0 0 29 2 *", repository="unmounted").start().process as refused:
+        project = self.project(backup={"directory": "backups", "restic": {"repository": "unmounted"}})
+        system = running.Running(project, running.EndToEnd.binaries, ("--output", "text"), self.data, command="run")
+        with system.start().process as refused:
             self.assertEqual(refused.wait(LIMIT_SECONDS), 1)
             self.assertRegex(refused.output(), "(?s)restic init.*is empty, and its backups cannot be read")
         skerry("confirm", "--data", self.data)
-        with self.scheduled("0 0 29 2 *", repository="unmounted") as system:
+        with system:
             system.process.wait_for("was not sent")
 
     def test_a_backup_that_hangs_is_overdue_and_ends_with_the_system(self):

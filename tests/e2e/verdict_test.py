@@ -147,7 +147,7 @@ class Evidence(Trials):
         self.ctl("release", "web", self.server("serve"), *QUICK)
 
     def test_an_abort_fails_and_records_what_serves_if_the_old_version_does_not_start(self):
-        self.launch(PLAIN)
+        self.launch(PLAIN | {"restart_order": "start_first"})
         self.release("web", "", "--steps", "100", "--no-wait", *ENDLESS)
         self.wait_for_share(100, "web")
         self.script("server", "exit 3")

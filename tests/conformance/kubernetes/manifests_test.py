@@ -284,12 +284,13 @@ triggers: [{name: t, topic: t, url: 'http://localhost:3000/t'}]""" + self.LOCAL_
         deployed = self.deploy("""
 gateway:
   listeners: {a: {address: '0.0.0.0:1', tcp: true}, b: {address: '0.0.0.0:2', tcp: true}}
-  tcp_routes: [{listener: a, service: sso}, {listener: b, service: idle}]""" + self.LOCAL_SERVICES)
+  tcp_routes: [{listener: a, service: sso, allow_addresses: ['::/0']},
+               {listener: b, service: idle, allow_addresses: ['::/0']}]""" + self.LOCAL_SERVICES)
         self.assertEqual(deployed.project("skerry-gateway")["gateway"]["tcp_routes"][0],
-                         {"listener": "a", "url": "tcp://sso.default.svc:80"})
+                         {"listener": "a", "url": "tcp://sso.default.svc:80", "allow_addresses": ["::/0"]})
         self.assertEqual(re.findall(r"a TCP route cannot reach (\w+)", deployed.done.stderr), ["idle"])
-        self.assert_refused("gateway: {tcp_routes: [{listener: typo, service: sso}]}" + self.LOCAL_SERVICES,
-                            "there is no listener")
+        self.assert_refused("gateway: {tcp_routes: [{listener: typo, service: sso, allow_addresses: ['::/0']}]}"
+                            + self.LOCAL_SERVICES, "there is no listener")
 
     def test_the_pods_get_the_time_that_their_requests_need(self) -> None:
         deployed = self.deploy("""

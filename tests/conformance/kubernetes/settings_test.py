@@ -58,7 +58,7 @@ class Settings(Deploying):
         self.assert_refused(project % ("a: {volume: true}", "program: x, instances: 2"), "cannot share a volume")
 
     def test_a_secret_that_is_written_out_is_refused_wherever_it_stands(self):
-        for text, name in (("platform: {redis: 'redis://:hunter2@r'}", "redis"),
+        for text, name in (("platform: {redis: 'redis://:hunter2@r'}\nservices: [{name: a, program: x}]", "redis"),
                            ("platform: {kafka: {brokers: 'b:1', properties: {sasl.password: hunter2}}}",
                             "sasl.password"),
                            ("services: [{name: a, command: x, env: [API_KEY=hunter2]}]", "API_KEY"),
