@@ -29,7 +29,7 @@ skerry::Task<> handler() {
 int main() {
   const skerry::Error error = skerry::Error::not_found("no user u9");
   skerry::Task<int> moved = count_orders();
-  const skerry::Task<int> task = std::move(moved);
+  [[maybe_unused]] const skerry::Task<int> task = std::move(moved);
   std::raise(SIGTRAP);
   skerry::Runtime runtime({.workers = 1});
   return runtime.run(handler) ? 0 : 1;
