@@ -5,6 +5,7 @@
 #include "platform/kafka/protocol/errors.h"
 #include "platform/kafka/testing/compressed_batch.h"
 #include "platform/kafka/testing/server_fixture.h"
+#include "skerry/async/race.h"
 
 namespace skerry::platform::kafka {
 namespace {
@@ -85,11 +86,26 @@ TEST(KafkaListOffsets, finds_a_record_by_time_inside_a_compressed_batch) {
   });
 }
 
+// A producer would be refused such a batch, but a stored log may have one.
+Task<> store_corrupt_batch(std::string directory) {
+  const std::vector<NewRecord> records = {{.value = "a", .timestamp = 1000}, {.value = "b", .timestamp = 1005}};
+  log::Batch batch{.last_offset_delta = 1,
+                   .max_timestamp = log::Timestamp(std::chrono::milliseconds(1005)),
+                   .bytes = batch_around(records, Compression::kZstd, "these are no zstd frames")};
+  disk::PosixDisk disk;
+  const auto store = co_await log::LogStore::open(disk, directory + "/log", {});
+  const auto write = [&]() -> Task<> {
+    co_await store->create_topic({"t", 1, {}});
+    co_await store->append({"t", 0}, std::move(batch));
+  };
+  co_await race(store->run(), write());
+}
+
 TEST(KafkaListOffsets, returns_first_record_of_corrupt_compressed_batch) {
-  run_with_client([](TestClient& client) -> Task<> {
-    const std::vector<NewRecord> records = {{.value = "a", .timestamp = 1000}, {.value = "b", .timestamp = 1005}};
-    const std::string corrupt = compress(Compression::kZstd, "these are no records");
-    (void)co_await produce(client, "t", batch_around(records, Compression::kZstd, corrupt));
+  const disk::TemporaryDirectory directory;
+  const ServerOptions options = options_in(directory.path());
+  ASSERT_TRUE(Runtime({.workers = 1}).run([&] { return store_corrupt_batch(options.data_directory); }));
+  run_with_client(options, [](TestClient& client) -> Task<> {
     const auto found = co_await offset_at(client, 1005);
     EXPECT_EQ(found.error_code, ErrorCode::kNone);
     EXPECT_EQ(found.offset, 0);
