@@ -112,8 +112,8 @@ TEST_F(DatabaseTest, type_mismatch_returns_internal_and_names_column) {
     EXPECT_EQ(row->get<int>("n").error(), Error::internal("n: expected an integer, found NULL"));
     EXPECT_EQ(row->get<std::int8_t>("v").error(), Error::internal("v: 300 is out of range (-128 to 127)"));
     EXPECT_EQ(row->get<int>("w").error(), Error::internal("the result has no column \"w\""));
-    const auto missing = co_await db.query<Item>("select k from t").result();
-    EXPECT_EQ(missing.error(), Error::internal("the result has no column \"v\""));
+    const auto missing = co_await db.query<Item>("select v from t").result();
+    EXPECT_EQ(missing.error(), Error::internal("the result has no column \"k\""));
     const auto wide = co_await db.one<int>("select v, v from t").result();
     EXPECT_EQ(wide.error(), Error::internal("expected one column, got 2; use a struct or sql::Row to read several"));
   }));

@@ -164,7 +164,9 @@ TEST_F(SqlModels, nested_structs_come_from_prefixed_or_json_columns_whatever_the
     EXPECT_EQ(to_json(alone), R"({"author":{"name":"a","class":1},"readers":[{"name":"r"}]})");
     const auto edited = co_await db.one<Post>(query + ", 'e' as editor_name, null as editor_class");
     EXPECT_EQ(to_json(edited->editor), R"({"name":"e"})");
-    co_await expect_fault(db.one<Post>(query), R"(the result has no column "editor_name")");
+    const Post unedited = co_await db.exactly_one<Post>(query);
+    EXPECT_FALSE(unedited.editor);
+    co_await expect_fault(db.one<Post>(query + ", 2 as editor_class"), R"(the result has no column "editor_name")");
   });
 }
 
