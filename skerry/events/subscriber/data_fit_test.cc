@@ -5,6 +5,16 @@
 
 #include "skerry/events/testing/bench.h"
 
+// Members of structs in the namespace skerry need no default.
+namespace ledger {
+struct Booked {
+  std::string id;
+  int cents;
+  int tip = 0;
+};
+BOOST_DESCRIBE_STRUCT(Booked, (), (id, cents, tip))
+}  // namespace ledger
+
 namespace skerry::events::data_fit_test {
 
 struct Paid {
@@ -112,18 +122,11 @@ TEST_F(SubscriberDataFitTest, a_plain_record_in_an_envelope_becomes_a_dead_lette
   });
 }
 
-struct Booked {
-  std::string id;
-  int cents;
-  int tip = 0;
-};
-BOOST_DESCRIBE_STRUCT(Booked, (), (id, cents, tip))
-
 TEST_F(SubscriberDataFitTest, an_event_that_lacks_a_member_without_a_default_becomes_a_dead_letter) {
   run([](testing::Bench& bench) -> Task<> {
     bench.options.accept_plain_records = true;
     std::vector<int> handled;
-    bench.on<Booked>([&handled](Booked booked) -> Task<> {
+    bench.on<ledger::Booked>([&handled](ledger::Booked booked) -> Task<> {
       handled.push_back(booked.cents);
       co_return;
     });
