@@ -280,7 +280,10 @@ auth:
     timeout: 100s
     forward: {url: "http://sso", subject_header: Remote-User, upstream_headers: [Remote-User, Remote-Groups]}
   slow: {forward: {url: "http://issuer"}, timeout: 20ms}
-routes: [{path: /a, service: app, auth: sso}, {path: /slow, service: app, auth: slow}, {path: /, service: app}])";
+routes:
+- {path: /a, service: app, auth: sso}
+- {path: /slow, service: app, auth: slow}
+- {path: /, service: app, auth: none})";
   run(yaml, [this]() -> Task<> {
     http::Server* service = co_await f->serve("sso", decide);
     Answer answer = co_await expect(
