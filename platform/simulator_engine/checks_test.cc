@@ -133,9 +133,11 @@ TEST(Checks, a_clock_that_is_set_back_may_delay_the_rest) {
   const auto publish = [](Service& app) {
     return app.database().transaction([&app](sql::Transaction& tx) { return app.publish(tx, "pings", Ping()); });
   };
-  EXPECT_TRUE(passes(replay(system_that(publish, handle_pings_with("delete from marks")),
-                            "1,crash:app:publish/pings:1:1000,clock-skew:app:time:2000:-60000"),
-                     "fault: clock-skew"));
+  for (const int back_ms : {60'000, 6 * 3'600'000}) {
+    EXPECT_TRUE(passes(replay(system_that(publish, handle_pings_with("delete from marks")),
+                              fmt::format("1,crash:app:publish/pings:1:1000,clock-skew:app:time:2000:-{}", back_ms)),
+                       "fault: clock-skew"));
+  }
 }
 
 TEST(Checks, a_loop_may_wait_for_the_clock_but_not_for_ever) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/clock_jumps.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sim/internal/controls.h"
 
@@ -102,8 +103,9 @@ void FaultInjector::strike(const Fault& fault, Node& node, const Moment* moment)
   }
   stage_.outcome().experience.struck.push_back(to_string(fault));
   calm_at_ = std::max(calm_at_, steady_now() + Millis(traits_of(fault.kind).is_instant ? 0 : fault.ms + 1));
-  // Leases and timers in a database go by the wall clock. Nothing may wait for one that is hours wrong.
-  if (is_skew(fault.kind)) allowance_ += std::min(std::chrono::abs(Millis(fault.ms)), stage_.options().max_fault_time);
+  // Leases and timers in a database go by the wall clock. They wait out a small jump, but never one of hours.
+  const Millis longest_wait = std::max<Millis>(stage_.options().max_fault_time, skerry::internal::kMinClockJump);
+  if (is_skew(fault.kind)) allowance_ += std::min(std::chrono::abs(Millis(fault.ms)), longest_wait);
   // A release pauses after each instance, and the machine has the nodes of both versions.
   if (is_release_step(fault.kind)) allowance_ += Millis(fault.ms) * std::ssize(node.machine->nodes) / 2;
   stage_.tell(Weight::kFault, is_release_step(fault.kind) ? fault.service : node.name,
