@@ -172,7 +172,7 @@ TEST_F(OutboxRelayTest, keeps_lease_while_busy) {
       std::set<std::int64_t> ends;
       while (ends.size() < 4) {
         const auto end = co_await holder.database->one<std::int64_t>(
-            "select expires_at from skerry_outbox_lease where owner is not null");
+            "select expires_at from skerry_outbox_lease where owner is not null limit 1");
         if (end) ends.insert(*end);
         co_await yield();
       }
@@ -233,7 +233,8 @@ TEST_F(OutboxRelayTest, takes_over_from_a_holder_that_stops_without_reading_what
     co_await user.publish("x", "k");
     co_await relaying(user, kafka, [&]() -> Task<> {
       co_await eventually([&]() -> Task<bool> {
-        co_return (co_await user.database->one("select 1 from skerry_outbox_lease where wanted = 1")).has_value();
+        co_return (co_await user.database->one("select 1 from skerry_outbox_lease where wanted = 1 limit 1"))
+            .has_value();
       });
       co_await holder.leave(all, {});
       co_await until_empty(user);
