@@ -14,7 +14,8 @@ constexpr const char* kOrders = "create table orders (id integer primary key, st
 
 Task<> post(Service& app, std::string url, std::string json) {
   const http::Response response = co_await app.http_client().post(url, std::move(json), "application/json");
-  if (response.status >= 500) co_await Error::unavailable("{} answered {}", url, response.status);
+  if (response.status == 429 || response.status >= 500)
+    co_await Error::unavailable("{} answered {}", url, response.status);
   if (response.status >= 400) co_await Error::failed_precondition("{} refused", url);
 }
 
