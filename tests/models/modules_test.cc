@@ -52,9 +52,15 @@ TEST(ModelsInModules, what_was_stored_before_a_member_was_added_is_read) {
   EXPECT_TRUE(saga::internal::read_data<Booking>(old));
   EXPECT_TRUE(cache::DefaultCodec<Booking>::decode(old));
   EXPECT_TRUE(sql::Codec<sql::Json<Booking>>::decode(old));
+}
+
+// Its sender is another program, which may never have had the member.
+TEST(ModelsInModules, an_event_needs_each_member_without_a_default) {
   events::CloudEvent event;
   event.format = events::DataFormat::kJson;
-  event.data = old;
+  event.data = R"({"guests":2})";
+  EXPECT_FALSE(events::internal::parse<Booking>(event));
+  event.data = R"({"name":"Ada"})";
   EXPECT_TRUE(events::internal::parse<Booking>(event));
   EXPECT_FALSE(events::internal::describe_event<Booking>("booked").fields.at(1).required);
 }

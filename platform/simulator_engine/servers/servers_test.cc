@@ -119,9 +119,9 @@ TEST(StandIn, refuses_a_dialect_that_sqlite_lacks_and_says_that_it_stood_in) {
   EXPECT_TRUE(breaks(running("mysql://db", "insert into marks values (1) on duplicate key update mark = 2"),
                      "the test is valid", "deploys on MySQL"));
   EXPECT_TRUE(
-      breaks(running(kProduction, "create table t (id bigserial primary key, n int); insert into t (n) values (1)"),
-             "the test is valid", "t.id is bigserial"));
-  EXPECT_TRUE(breaks(running(kProduction, "insert into marks values (1)"), "", "SQLite stood in for PostgreSQL"));
+      breaks(running("mysql://db", "create table t (id serial primary key, n int); insert into t (n) values (1)"),
+             "the test is valid", "t.id is serial"));
+  EXPECT_TRUE(breaks(running("mysql://db", "insert into marks values (1)"), "", "SQLite stood in for MySQL"));
 }
 
 TEST(StandIn, takes_a_replace_and_a_quoted_table_for_a_commit) {
