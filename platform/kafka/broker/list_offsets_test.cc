@@ -86,6 +86,11 @@ TEST(KafkaListOffsets, finds_a_record_by_time_inside_a_compressed_batch) {
   });
 }
 
+Task<> append_to_new_topic(log::LogStore& store, log::Batch batch) {
+  co_await store.create_topic({"t", 1, {}});
+  co_await store.append({"t", 0}, std::move(batch));
+}
+
 // A producer would be refused such a batch, but a stored log may have one.
 Task<> store_corrupt_batch(std::string directory) {
   const std::vector<NewRecord> records = {{.value = "a", .timestamp = 1000}, {.value = "b", .timestamp = 1005}};
@@ -94,11 +99,7 @@ Task<> store_corrupt_batch(std::string directory) {
                    .bytes = batch_around(records, Compression::kZstd, "these are no zstd frames")};
   disk::PosixDisk disk;
   const auto store = co_await log::LogStore::open(disk, directory + "/log", {});
-  const auto write = [&]() -> Task<> {
-    co_await store->create_topic({"t", 1, {}});
-    co_await store->append({"t", 0}, std::move(batch));
-  };
-  co_await race(store->run(), write());
+  co_await race(store->run(), append_to_new_topic(*store, std::move(batch)));
 }
 
 TEST(KafkaListOffsets, returns_first_record_of_corrupt_compressed_batch) {
