@@ -60,10 +60,10 @@ class WithRegistry:
         key = "/skerry/config/public/grpc/inventory"
         config = '{"methodConfig": [{"name": [{"service": "shop.InventoryService"}], "maxRequestMessageBytes": 1}]}'
         self.ctl("put", key, config)
-        wait_until("no request is small enough", lambda: self.order().status == 429)
+        wait_until("no request is small enough", lambda: self.order().status == 503)
         self.ctl("put", key, '{"methodConfig": [{"name": [{"method": "Reserve"}]}]}')
         wait_until("it is told what is wrong", lambda: "name has a method but no service" in self.shop.output())
-        self.assertEqual(self.order().status, 429, "what is wrong leaves the last good one in force")
+        self.assertEqual(self.order().status, 503, "what is wrong leaves the last good one in force")
         self.ctl("del", key)
         wait_until("orders go on", lambda: self.order().status == 201)
 
