@@ -57,53 +57,27 @@ if(skerry_release STREQUAL "bookworm")
 endif()
 skerry_find(${skerry_boost_package} Boost 1.81 CONFIG COMPONENTS json)
 skerry_find(libfmt-dev fmt)
-skerry_find(libspdlog-dev spdlog)
 # Without a version, because simdjson's package accepts only the minor version that is asked for.
 skerry_find(libsimdjson-dev simdjson CONFIG)
 skerry_find(libssl-dev OpenSSL 3)
-# From version 22 on, protobuf needs Abseil, which only its own package file brings. Debian's 3.21 has no such file.
-# The installed package has chosen, because the first headers on its machine may be those of another protobuf.
-if(NOT DEFINED skerry_protobuf_mode)
-  find_path(SKERRY_PROTOBUF_HEADERS google/protobuf/message.h)
-  set(skerry_protobuf_mode CONFIG)
-  if(EXISTS ${SKERRY_PROTOBUF_HEADERS}/google/protobuf/stubs/logging.h)
-    set(skerry_protobuf_mode "")
-  endif()
-endif()
-skerry_find(libprotobuf-dev Protobuf ${skerry_protobuf_mode})
+# Only protobuf's own package file brings the Abseil that it needs from version 22 on, and Debian's 3.21 has none.
+set(skerry_projects_preference ${CMAKE_FIND_PACKAGE_PREFER_CONFIG})
+set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ON)
+skerry_find(libprotobuf-dev Protobuf)
+set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ${skerry_projects_preference})
 skerry_find(zlib1g-dev ZLIB)
 skerry_find(libsqlite3-dev SQLite3)
 skerry_find(libyaml-cpp-dev yaml-cpp)
 skerry_find(prometheus-cpp-dev prometheus-cpp CONFIG)
 skerry_find(libcli11-dev CLI11 CONFIG)
+skerry_find(libsnappy-dev Snappy CONFIG)
 skerry_find(pkg-config PkgConfig)
 skerry_find_module(libbrotli-dev brotli libbrotlienc libbrotlidec)
 skerry_find_module(librdkafka-dev rdkafka rdkafka)
 skerry_find_module(liblz4-dev lz4 liblz4)
-# Only some distributions give snappy a file for pkg-config.
-find_package(Snappy CONFIG QUIET GLOBAL)
-skerry_stand_in(PkgConfig::snappy Snappy::snappy)
-if(NOT TARGET PkgConfig::snappy)
-  skerry_find_module(libsnappy-dev snappy snappy)
-endif()
 skerry_find_module(libzstd-dev zstd libzstd)
 skerry_find_library(libcrypt-dev crypt)
-# RE2's package file brings Abseil. Where there is none, its file for pkg-config would add -pthread, which the
-# precompiled headers lack.
-if(TARGET absl::base)
-  find_package(re2 CONFIG QUIET GLOBAL)
-  skerry_stand_in(skerry_re2 re2::re2)
-endif()
-if(NOT TARGET skerry_re2)
-  skerry_find_library(libre2-dev re2)
-  # On Debian 13, RE2 uses Abseil and protobuf does not. The inline functions of RE2's headers call it.
-  if(TARGET skerry_re2 AND PkgConfig_FOUND)
-    pkg_check_modules(skerry_re2_module QUIET re2)
-    set(skerry_abseil ${skerry_re2_module_LINK_LIBRARIES})
-    list(FILTER skerry_abseil INCLUDE REGEX absl_)
-    set_property(TARGET skerry_re2 APPEND PROPERTY INTERFACE_LINK_LIBRARIES ${skerry_abseil})
-  endif()
-endif()
+skerry_find_module(libre2-dev re2 re2)
 
 # Names and lines for code addresses: libbacktrace, or its copy in GCC's runtime. The installed package has chosen.
 if(NOT DEFINED skerry_backtrace_library)
@@ -135,7 +109,9 @@ if(skerry_missing)
   return()
 endif()
 
-# yaml-cpp 0.8 and CMake 4.3 renamed these targets.
+# RE2 asks for -pthread, which the precompiled headers lack.
+set_property(TARGET PkgConfig::re2 PROPERTY INTERFACE_COMPILE_OPTIONS "")
+skerry_stand_in(skerry_re2 PkgConfig::re2)
+# yaml-cpp 0.8 renamed its target.
 skerry_stand_in(yaml-cpp yaml-cpp::yaml-cpp)
 skerry_stand_in(skerry_sqlite SQLite3::SQLite3)
-skerry_stand_in(skerry_sqlite SQLite::SQLite3)

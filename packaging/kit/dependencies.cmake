@@ -17,9 +17,8 @@ target_link_libraries(skerry_kit INTERFACE ${CMAKE_CURRENT_LIST_DIR}/lib/libsker
 
 set(skerry_header_only Boost::boost Boost::headers CLI11::CLI11)
 foreach(skerry_name ${skerry_header_only} Boost::container Boost::json OpenSSL::Crypto OpenSSL::SSL PkgConfig::brotli
-    PkgConfig::lz4 PkgConfig::rdkafka PkgConfig::snappy PkgConfig::zstd ZLIB::ZLIB fmt::fmt prometheus-cpp::core
-    protobuf::libprotobuf simdjson::simdjson skerry_backtrace skerry_crypt skerry_re2 skerry_sqlite spdlog::spdlog
-    yaml-cpp)
+    PkgConfig::lz4 PkgConfig::rdkafka Snappy::snappy PkgConfig::zstd ZLIB::ZLIB fmt::fmt prometheus-cpp::core
+    protobuf::libprotobuf simdjson::simdjson skerry_backtrace skerry_crypt skerry_re2 skerry_sqlite yaml-cpp)
   if(TARGET ${skerry_name})
     get_target_property(skerry_headers ${skerry_name} INTERFACE_INCLUDE_DIRECTORIES)
     if(skerry_headers AND NOT EXISTS "${skerry_headers}/../lib/libskerry_old_glibc.a")
@@ -37,8 +36,6 @@ set_target_properties(skerry_backtrace PROPERTIES IMPORTED_LOCATION ${CMAKE_CURR
 target_include_directories(Boost::headers INTERFACE ${CMAKE_CURRENT_LIST_DIR}/include)
 target_link_libraries(Boost::json INTERFACE Boost::container)
 target_link_libraries(OpenSSL::SSL INTERFACE OpenSSL::Crypto)
-target_link_libraries(spdlog::spdlog INTERFACE fmt::fmt)
-target_compile_definitions(spdlog::spdlog INTERFACE SPDLOG_COMPILED_LIB SPDLOG_FMT_EXTERNAL)
 if(NOT TARGET protobuf::protoc)
   add_executable(protobuf::protoc IMPORTED GLOBAL)
 endif()

@@ -8,7 +8,7 @@ skerry_library(platform_kafka_errors
 skerry_library(platform_kafka_records
   SRCS protocol/compression.cc protocol/record_batch.cc protocol/records.cc protocol/wire.cc
   DEPS skerry::base skerry::platform_kafka_errors
-  PRIVATE_DEPS PkgConfig::lz4 PkgConfig::snappy PkgConfig::zstd ZLIB::ZLIB)
+  PRIVATE_DEPS PkgConfig::lz4 Snappy::snappy PkgConfig::zstd ZLIB::ZLIB)
 
 add_subdirectory(sasl)
 add_subdirectory(log)

@@ -44,8 +44,8 @@ class ConfigureTest(unittest.TestCase):
         self.assertNotIn("libskerry_platform", everything)
 
     def test_missing_packages_are_named_in_one_line(self) -> None:
-        hidden = ("-DCMAKE_DISABLE_FIND_PACKAGE_spdlog=ON", "-DCMAKE_DISABLE_FIND_PACKAGE_SQLite3=ON")
-        self.assertIn("apt-get install libspdlog-dev libsqlite3-dev\n", self.configure(ROOT, *hidden, succeeds=False))
+        hidden = ("-DCMAKE_DISABLE_FIND_PACKAGE_fmt=ON", "-DCMAKE_DISABLE_FIND_PACKAGE_SQLite3=ON")
+        self.assertIn("apt-get install libfmt-dev libsqlite3-dev\n", self.configure(ROOT, *hidden, succeeds=False))
 
     def test_only_the_tests_need_python_and_the_message_says_so(self) -> None:
         hidden = "-DCMAKE_DISABLE_FIND_PACKAGE_Python3=ON"
@@ -97,9 +97,9 @@ class ConfigureTest(unittest.TestCase):
             "cmake_minimum_required(VERSION 3.25)\nproject(optional CXX)\nfind_package(skerry CONFIG)\n"
             'message("found: ${skerry_FOUND}")\n')
         output = self.configure(self.folder, f"-Dskerry_DIR={self.folder}/package",
-                                "-DCMAKE_DISABLE_FIND_PACKAGE_fmt=ON", "-DCMAKE_DISABLE_FIND_PACKAGE_spdlog=ON")
+                                "-DCMAKE_DISABLE_FIND_PACKAGE_fmt=ON", "-DCMAKE_DISABLE_FIND_PACKAGE_ZLIB=ON")
         self.assertIn("found: 0", output)
-        self.assertIn("apt-get install libfmt-dev libspdlog-dev", output)
+        self.assertIn("apt-get install libfmt-dev zlib1g-dev", output)
 
 
 if __name__ == "__main__":

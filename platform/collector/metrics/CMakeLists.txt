@@ -10,10 +10,10 @@ skerry_library(collector_metrics
        cardinality.cc metrics_service.cc remote_write.cc series_store.cc service_series.cc write_report.cc
        delta_totals.cc otlp_metrics.cc otlp_names.cc rule_storage.cc label_filter.cc
   DEPS skerry::collector_series skerry::collector_settings skerry::disk skerry::http skerry::proto_otlp
-  PRIVATE_DEPS PkgConfig::snappy PkgConfig::zstd
+  PRIVATE_DEPS Snappy::snappy PkgConfig::zstd
   TESTS chunk_test.cc remote_write_test.cc series_store_test.cc otlp_metrics_test.cc rule_storage_test.cc
         stored_histograms_test.cc series_deletion_test.cc label_filter_test.cc
-  TEST_DEPS PkgConfig::snappy)
+  TEST_DEPS Snappy::snappy)
 
-skerry_fuzzer(series SRC series_fuzzer.cc DEPS skerry::collector_metrics PkgConfig::snappy
+skerry_fuzzer(series SRC series_fuzzer.cc DEPS skerry::collector_metrics Snappy::snappy
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/series)
