@@ -27,7 +27,7 @@ endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC reports a protected destructor if the class has a friend, the frame of any coroutine that holds a lambda, and
   # the error of a Result that an awaiter moves.
-  add_compile_options(-fcoroutines -Wno-non-virtual-dtor -Wno-subobject-linkage -Wno-maybe-uninitialized)
+  add_compile_options(-Wno-non-virtual-dtor -Wno-subobject-linkage -Wno-maybe-uninitialized)
 endif()
 
 # Before glibc 2.34, libraries pass this option on to their users, and the precompiled headers must agree with them.
@@ -69,12 +69,8 @@ if(SKERRY_CCACHE)
   endif()
 endif()
 
-string(REGEX MATCH "^[0-9]+" compiler_major ${CMAKE_CXX_COMPILER_VERSION})
-find_program(SKERRY_LLD NAMES ld.lld-${compiler_major} ld.lld)
-if(SKERRY_LLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  add_link_options(--ld-path=${SKERRY_LLD})
-  if(CMAKE_INTERPROCEDURAL_OPTIMIZATION)
-    # What did not change is not optimised again.
-    add_link_options(-Wl,--thinlto-cache-dir=${PROJECT_BINARY_DIR}/thinlto)
-  endif()
+# mold links in a fraction of the default linker's time, and unlike lld it can run GCC's link-time optimisation.
+find_program(SKERRY_MOLD ld.mold)
+if(SKERRY_MOLD AND NOT CMAKE_CROSSCOMPILING)
+  add_link_options(-fuse-ld=mold)
 endif()
