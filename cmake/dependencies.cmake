@@ -77,7 +77,8 @@ skerry_find_module(librdkafka-dev rdkafka rdkafka)
 skerry_find_module(liblz4-dev lz4 liblz4)
 skerry_find_module(libzstd-dev zstd libzstd)
 skerry_find_library(libcrypt-dev crypt)
-skerry_find_module(libre2-dev re2 re2)
+# Under the name re2, the result would mislead the package file of grpc++.
+skerry_find_module(libre2-dev regex re2)
 
 # Names and lines for code addresses: libbacktrace, or its copy in GCC's runtime. The installed package has chosen.
 if(NOT DEFINED skerry_backtrace_library)
@@ -110,8 +111,8 @@ if(skerry_missing)
 endif()
 
 # RE2 asks for -pthread, which the precompiled headers lack.
-set_property(TARGET PkgConfig::re2 PROPERTY INTERFACE_COMPILE_OPTIONS "")
-skerry_stand_in(skerry_re2 PkgConfig::re2)
+set_property(TARGET PkgConfig::regex PROPERTY INTERFACE_COMPILE_OPTIONS "")
+skerry_stand_in(skerry_re2 PkgConfig::regex)
 # yaml-cpp 0.8 renamed its target.
 skerry_stand_in(yaml-cpp yaml-cpp::yaml-cpp)
 skerry_stand_in(skerry_sqlite SQLite3::SQLite3)
