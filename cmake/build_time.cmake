@@ -8,12 +8,18 @@ set(SKERRY_HEADERS_standard
   <algorithm> <atomic> <charconv> <chrono> <cmath> <coroutine> <cstdint> <deque> <expected> <filesystem> <functional>
   <map> <memory> <mutex> <optional> <set> <span> <string> <string_view> <thread> <unordered_map> <utility> <variant>
   <vector> <fmt/core.h>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  list(APPEND SKERRY_HEADERS_standard ${CMAKE_CURRENT_LIST_DIR}/without_std_format.h)
+endif()
 set(SKERRY_HEADERS_network ${SKERRY_HEADERS_standard}
   <fstream> <random> <ranges> <unordered_set> <boost/json/value.hpp> <fmt/format.h> <fmt/ranges.h>
   <google/protobuf/extension_set.h> <google/protobuf/message.h> <google/protobuf/wire_format.h>
   <skerry/async/race.h> <skerry/async/runtime.h> <skerry/async/scope.h> <skerry/grpc/server.h> <skerry/grpc/stub.h>
-  <skerry/http/client.h> <skerry/http/routes.h> <skerry/http/server.h> <skerry/telemetry/telemetry.h>
-  <cmake/common_templates.h>)
+  <skerry/http/client.h> <skerry/http/routes.h> <skerry/http/server.h> <skerry/telemetry/telemetry.h>)
+# Only clang keeps instantiated templates in a precompiled header. GCC would make them again for every source.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  list(APPEND SKERRY_HEADERS_network <cmake/common_templates.h>)
+endif()
 set(SKERRY_HEADERS_service ${SKERRY_HEADERS_network}
   <skerry/events/service_bus.h> <skerry/service/service.h> <skerry/sql/database.h>)
 set(SKERRY_HEADERS_platform ${SKERRY_HEADERS_network}
@@ -48,6 +54,7 @@ endfunction()
 
 # Writes the sum by which ccache knows the precompiled header of `target`: that of all headers which it holds.
 function(skerry_sum_pch target)
+  list(TRANSFORM ARGN REPLACE "^/.*" "<\\0>")
   list(TRANSFORM ARGN PREPEND "#include ")
   list(JOIN ARGN "\n" source)
   set(folder ${PROJECT_BINARY_DIR}/CMakeFiles/${target}.dir)
@@ -58,7 +65,8 @@ function(skerry_sum_pch target)
   set(folders ${SKERRY_FMT_HEADERS} ${SKERRY_GTEST_HEADERS} ${SKERRY_PROTOBUF_HEADERS} ${Boost_INCLUDE_DIRS})
   list(REMOVE_ITEM folders ${CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES})
   list(TRANSFORM folders PREPEND -isystem)
-  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -I${PROJECT_SOURCE_DIR} ${folders} -M headers.cc
+  separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} ${flags} -std=c++23 -I${PROJECT_SOURCE_DIR} ${folders} -M headers.cc
     WORKING_DIRECTORY ${folder} OUTPUT_VARIABLE headers RESULT_VARIABLE failed ERROR_QUIET)
   # Without a sum, ccache reads the precompiled header itself.
   file(REMOVE ${folder}/cmake_pch.hxx${CMAKE_PCH_EXTENSION}.sum)
@@ -104,12 +112,11 @@ function(skerry_precompile set)
     elseif(target MATCHES "_rare_")
       target_compile_options(${target} PRIVATE ${SKERRY_RARELY_RUN_OPTION})
     endif()
-    if(NOT set STREQUAL "standard")
-      target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
-      # The file holds the absolute paths of Skerry's headers, so ccache must not hand it to another clone.
-      string(MD5 place "${PROJECT_SOURCE_DIR};${PROJECT_BINARY_DIR}")
-      target_compile_definitions(${target} PRIVATE SKERRY_PCH_${place})
-    endif()
+    target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
+    # The file holds the absolute paths of Skerry's headers, so ccache must not hand it to another clone. The seed
+    # has no other effect. A macro would make GCC refuse the header in a source that lacks it.
+    string(MD5 place "${PROJECT_SOURCE_DIR};${PROJECT_BINARY_DIR}")
+    target_compile_options(${target} PRIVATE -frandom-seed=${place})
     target_precompile_headers(${target} PRIVATE ${headers})
     if(SKERRY_CCACHE)
       skerry_sum_pch(${target} ${headers})
@@ -171,8 +178,7 @@ endif()
 set(CMAKE_PCH_PROLOGUE "")
 
 skerry_precompile(standard)
-# With these sets, GCC takes over ten seconds even for an empty source.
-if(PROJECT_NAME STREQUAL "skerry" AND SKERRY_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+if(PROJECT_NAME STREQUAL "skerry" AND SKERRY_UNITY_BUILD)
   skerry_precompile(network Boost::json protobuf::libprotobuf)
   skerry_precompile(service Boost::json protobuf::libprotobuf)
   skerry_precompile(platform Boost::json protobuf::libprotobuf)

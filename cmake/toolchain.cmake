@@ -28,6 +28,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC reports a protected destructor if the class has a friend, the frame of any coroutine that holds a lambda, and
   # the error of a Result that an awaiter moves.
   add_compile_options(-Wno-non-virtual-dtor -Wno-subobject-linkage -Wno-maybe-uninitialized)
+  # With -fPIC, GCC would not inline a function that another library might replace.
+  add_compile_options(-fno-semantic-interposition)
 endif()
 
 # Before glibc 2.34, libraries pass this option on to their users, and the precompiled headers must agree with them.

@@ -15,11 +15,10 @@ from pathlib import Path
 import suites
 from record import PATH, Part, Record, changed_files, git
 
-# Newer than the compiler, because this version does not spend time on system headers.
 PROGRAM = "clang-tidy-22"
-# The debug preset has a compile command for each file. Generated headers come from the release build, because
+# This preset has a compile command for each file. Generated headers come from the release build, because
 # generating them builds many libraries, and the tests need those in that build anyway.
-PRESET = "debug"
+PRESET = "clang"
 GENERATED_PRESET = "release"
 # A changed header is analysed through this many of the sources that include it.
 SOURCES_PER_HEADER = 2
@@ -103,7 +102,7 @@ def unity_groups(database: list[Entry]) -> list[list[Entry]]:
 
 def passes(sources: list[str], command: str) -> bool:
     """Parses the shared headers once. The sources are concatenated because some checks skip included files."""
-    # Only the compiler's own version can read its precompiled header.
+    # The precompiled headers of this preset are never built.
     flags = shlex.split(re.sub(r" -Xclang -include-pch -Xclang \S+| -o .*", "", command))[1:]
     flags = [flag.replace(f"/build/{PRESET}", f"/build/{GENERATED_PRESET}") for flag in flags]
     # An #undef resets readability-duplicate-include.

@@ -53,8 +53,11 @@ def parts(suite: str) -> list[Part]:
 def configured(preset: str) -> Path:
     """The build directory of the preset, configured on first use."""
     tests = "OFF" if preset == "plain" else "ON"
-    done = subprocess.run(["cmake", "--preset", preset, f"-DSKERRY_BUILD_TESTS={tests}"], stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, text=True, check=False)
+    command = ["cmake", "--preset", preset, f"-DSKERRY_BUILD_TESTS={tests}"]
+    # ./dev chooses the compiler, unless the preset is made for one.
+    if preset != "clang" and (compiler := os.environ.get("SKERRY_COMPILER_OPTION")):
+        command.append(compiler)
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     if done.returncode != 0:
         raise SystemExit(f"{done.stdout}\ncannot configure build/{preset}")
     return Path("build", preset).absolute()

@@ -23,8 +23,8 @@ packages_of() {
   if [[ $(distribution) != "debian 12" ]]; then
     renames='s/1\.81//; s/^postgresql-15/postgresql/; s/^openjdk-17/default/'
   fi
-  # Ubuntu has Chromium only as a snap, and no clang-tidy 22.
-  [[ $(distribution) != ubuntu* ]] || renames+='; /^chromium/d; /^clang-tidy-22/d'
+  # Ubuntu has Chromium only as a snap, and no clang 22.
+  [[ $(distribution) != ubuntu* ]] || renames+='; /^chromium/d; /clang.*-22/d'
   for group in "$@"; do
     sed -n "/^\[$group\]/,/^\[/{/^[a-z]/p}" cmake/packages.txt | sed "$renames"
   done
@@ -59,7 +59,7 @@ default_toolchain() {
     cat "$TOOLCHAIN_CHOICE"
   elif has_suitable_packages; then
     if [[ -z $(missing_packages build) ]] || may_install; then echo system; else echo conda; fi
-  elif type -P clang++-19 cmake ninja protoc >/dev/null; then
+  elif is_new_enough g++ 16 && type -P cmake ninja protoc >/dev/null; then
     echo system
   else
     echo conda
@@ -116,6 +116,24 @@ need_tools() {
   done
 }
 
+# conda-forge's GCC has a C library of its own, so scripts point it at the system's, where the other libraries are.
+need_gcc() {
+  is_new_enough g++ 16 && return
+  local folder=$PWD/build/tools/gcc triple name
+  [[ -s $folder/installed.txt ]] || say "there is no g++ 16 or later on PATH, so it comes from conda-forge"
+  SKERRY_TOOLCHAIN_GB=2 packaging/toolchain/install.sh "$folder" packaging/toolchain/gcc.txt </dev/null ||
+    fail "install GCC 16 or later yourself, or follow the advice above"
+  triple=$(uname -m)-linux-gnu
+  mkdir -p "$folder/links"
+  for name in gcc g++; do
+    [[ ! -x $folder/links/$name ]] || continue
+    printf '#!/bin/sh\nexec %s --sysroot=/ -B/usr/lib/%s -idirafter /usr/include/%s "$@"\n' \
+      "$folder/bin/${triple/-/-conda-}-$name" "$triple" "$triple" >"$folder/links/$name"
+    chmod +x "$folder/links/$name"
+  done
+  export PATH=$folder/links:$PATH
+}
+
 install_with_conda() {
   local group
   for group in "$@"; do
@@ -151,6 +169,7 @@ need_packages() {
       if has_suitable_packages; then
         install_with_apt "$@"
         need_tools "$@"
+        [[ " $* " != *" build "* ]] || need_gcc
       fi
       ;;
     *) wrong_use "the toolchain must be system or conda, not $toolchain" ;;
@@ -164,15 +183,14 @@ need_packages() {
   fi
 }
 
-# The path of the C++ compiler.
-compiler() {
-  local name names=(clang++-19 clang++ g++)
-  [[ $toolchain != conda ]] || names=(clang++)
-  [[ -z ${SKERRY_CXX:-} ]] || names=("$SKERRY_CXX")
-  for name in "${names[@]}"; do
-    type -P "$name" && return
-  done
-  fail "found none of: ${names[*]}; install clang 19 or later, or use ./dev --toolchain conda"
+# compiler_option PRESET: tells CMake the compiler. What is shipped or measured is built by GCC. The other builds use
+# clang on GCC's libstdc++ where it is installed, because GCC takes twice as long for the tests (docs/adr/0007).
+compiler_option() {
+  local name=g++ path
+  if [[ $toolchain != conda && ! $1 =~ ^(lto|static)$ ]] && type -P clang++-22 >/dev/null; then name=clang++-22; fi
+  [[ $1 =~ ^(clang|fuzz)$ ]] && name=clang++-22 || name=${SKERRY_CXX:-$name}
+  path=$(type -P "$name") || fail "the compiler $name is not on PATH; install it, or use ./dev --toolchain conda"
+  if [[ $name == clang++-22 ]]; then echo "--toolchain=$PWD/cmake/clang.cmake"; else echo "-DCMAKE_CXX_COMPILER=$path"; fi
 }
 
 # The folder of the glibc that single-file programs are linked against, or nothing for the system's own.

@@ -116,7 +116,7 @@ cat >"$folder/activate" <<END
 # Source this file to build with the toolchain in this folder.
 export SKERRY_TOOLCHAIN_DIR='$folder'
 export PATH='$folder/bin':"\$PATH"
-export CC='$folder/bin/clang' CXX='$folder/bin/clang++'
+export CC='$folder/bin/gcc' CXX='$folder/bin/g++'
 printenv CMAKE_PREFIX_PATH >/dev/null && export CMAKE_PREFIX_PATH='$folder':"\$CMAKE_PREFIX_PATH"
 printenv CMAKE_PREFIX_PATH >/dev/null || export CMAKE_PREFIX_PATH='$folder'
 [ -d /usr/share/zoneinfo ] || printenv TZDIR >/dev/null || export TZDIR='$folder/share/zoneinfo'
