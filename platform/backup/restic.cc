@@ -15,6 +15,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url.h"
 
 namespace skerry::platform::backup {
 namespace {
@@ -196,16 +197,14 @@ std::string Restic::without_credentials(std::string text) const {
          at += 3)
       text.replace(at, secret.size(), "***");
   };
-  const std::string url = variable_in(options_.variables, "RESTIC_REPOSITORY");
-  if (const std::size_t start = url.find("://"), end = url.rfind('@'); start < end && end != std::string::npos) {
-    std::string_view password = std::string_view(url).substr(start + 3, end - start - 3);
-    take_until(password, ':');
+  const std::string repository = variable_in(options_.variables, "RESTIC_REPOSITORY");
+  if (const Url url = Url::unencoded(repository); !url.scheme.empty()) {
+    std::string_view password = url.password;
     if (const std::size_t at = text.find(fmt::format(":{}@", password)); !password.empty() && at != std::string::npos)
       text.replace(at + 1, password.size(), "***");
     // An error about the syntax of a URL quotes a part of it: from its start, or a piece between two separators.
     for (std::size_t size = password.size(); size > 0; --size) {
-      const std::string begun =
-          url.substr(start, static_cast<std::size_t>(password.data() - url.data()) + size - start);
+      const std::string begun = fmt::format("://{}:{}", url.user, password.substr(0, size));
       const std::size_t at = text.find(begun + '"');
       if (at != std::string::npos) text.replace(at + begun.size() - size, size, "***");
       const std::size_t port = text.find(fmt::format("\":{}\"", password.substr(0, size)));

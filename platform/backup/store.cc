@@ -14,7 +14,8 @@
 #include "platform/supervisor/dev_settings.h"
 #include "platform/supervisor/host_mode.h"
 #include "platform/supervisor/launch_plan.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/uri.h"
 #include "skerry/sql/options.h"
 
@@ -23,11 +24,9 @@ namespace {
 
 constexpr std::size_t kMaxUnusedStores = 1000;
 
-// A password may have an unescaped "/" or "?", and the value of a parameter an "@".
-std::string_view after_credentials(std::string_view address) {
-  std::size_t query = address.find('?');
-  if (const std::size_t at = address.find('@'); at < address.find('=', query)) query = address.find('?', at);
-  return address.substr(address.substr(0, query).rfind('@') + 1);
+// Whether an unencoded password may have been divided.
+bool is_ambiguous(const Url& url) {
+  return url.user.contains('?') || url.location.substr(0, url.location.find('=', url.location.find('?'))).contains('@');
 }
 
 void add_hosts(Store& store, std::string_view list, const std::string& port) {
@@ -154,9 +153,10 @@ Store server_store(std::string engine, std::string_view address, std::map<std::s
   const auto set = [&keys](std::string_view key, std::string_view value) {
     if (!value.empty()) keys[std::string(key)] = http::percent_decode(value).value_or(std::string(value));
   };
-  if (const std::optional<UrlParts> url = split_url(address)) address.remove_prefix(url->scheme.size() + 3);
-  if (after_credentials(address) != address) set("user", address.substr(0, address.find_first_of(":@")));
-  std::string rest(after_credentials(address));
+  const std::string redacted = Url(address).redacted();
+  const Url url(is_ambiguous(Url(address)) ? redacted : address);
+  set("user", url.user);
+  std::string rest(url.location);
   for (const std::string_view further : {"/,", "http://", "https://"}) {
     while (rest.contains(further)) rest.replace(rest.find(further), further.size(), further == "/," ? "," : "");
   }

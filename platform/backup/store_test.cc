@@ -20,7 +20,8 @@ bool is_same_address(std::string_view one, std::string_view other) {
 TEST(Store, holds_no_credentials) {
   for (const char* url : {"postgres://u:secret@db/shop", "postgres://u:se/cr?et@db/shop?sslmode=require",
                           "postgres://u:se@cret@db:5432/shop", "postgres://db/shop?password=se@cret",
-                          "postgres:///?host=db&password=secret&dbname=shop"})
+                          "postgres:///?host=db&password=secret&dbname=shop", "postgres://u:se?cr=et@db/shop",
+                          "postgres://?host=db&password=se@cret&dbname=shop", "postgres://u:secret@db/shop?user=a@b"})
     EXPECT_EQ(server_store("S", url).text(), "S at db/shop") << url;
 }
 

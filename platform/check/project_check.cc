@@ -20,7 +20,8 @@
 #include "platform/settings/settings_document.h"
 #include "platform/supervisor/dev_settings.h"
 #include "skerry/async/runtime.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/config/internal/centre_url.h"
 #include "skerry/config/internal/references.h"
 #include "skerry/discovery/registry.h"
@@ -120,8 +121,8 @@ void warn_of_kafka_properties(const PlatformEntry& platform, ProjectFile& projec
 void warn_of_broker_addresses(std::string_view brokers, ProjectFile& project) {
   while (!brokers.empty()) {
     const std::string_view broker = trim(take_until(brokers, ','));
-    const std::optional<UrlParts> url = split_url(broker);
-    if (broker.empty() || http::Authority::parse(url ? url->authority : broker)) continue;
+    const Url url(broker);
+    if (broker.empty() || http::Authority::parse(url.scheme.empty() ? broker : url.authority)) continue;
     project.warnings.emplace_back("platform.kafka: expected host:port for each broker, with a port up to 65535");
     return;
   }

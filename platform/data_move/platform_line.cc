@@ -6,28 +6,22 @@
 #include <vector>
 
 #include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/base/json.h"
 
 namespace skerry::platform::data_move {
 namespace {
 
-std::string without_passwords(std::string_view url) {
-  const std::size_t start = url.find("://") + 3;
-  std::string shown(url.substr(0, start));
-  url.remove_prefix(start);
-  // As for libpq, a "?" before the "@" is part of the password.
-  if (const std::size_t at = url.substr(0, url.find('/')).rfind('@'); at != std::string_view::npos) {
-    std::string_view password = url.substr(0, at);
-    shown += take_until(password, ':');
-    if (!password.empty()) shown += ":${DATABASE_PASSWORD}";
-    url.remove_prefix(at);
-  }
-  shown += take_until(url, '?');
-  for (char separator = '?'; !url.empty(); separator = '&') {
-    std::string_view value = take_until(url, '&');
+std::string without_passwords(const Url& url) {
+  std::string shown = fmt::format("{}://", url.scheme);
+  if (url.login) shown += fmt::format("{}{}@", url.user, url.password.empty() ? "" : ":${DATABASE_PASSWORD}");
+  std::string_view query = url.location;
+  shown += take_until(query, '?');
+  for (char separator = '?'; !query.empty(); separator = '&') {
+    std::string_view value = take_until(query, '&');
     const std::string_view name = take_until(value, '=');
     shown += fmt::format("{}{}=", separator, name);
-    shown += name.ends_with("password") ? fmt::format("${{DATABASE_{}}}", upper_case(name)) : std::string(value);
+    shown += is_password_parameter(name) ? fmt::format("${{DATABASE_{}}}", upper_case(name)) : std::string(value);
   }
   return shown;
 }
@@ -36,7 +30,7 @@ std::string without_passwords(std::string_view url) {
 
 std::string platform_line(const Targets& targets) {
   std::vector<std::string> keys;
-  if (!targets.database.empty()) keys.push_back("database: " + to_json(without_passwords(targets.database)));
+  if (!targets.database.empty()) keys.push_back("database: " + to_json(without_passwords(Url(targets.database))));
   if (!targets.kafka.empty()) keys.push_back("kafka: " + to_json(targets.kafka));
   if (!targets.etcd.empty()) keys.push_back("etcd: " + to_json(targets.etcd));
   return fmt::format("platform: {{{}}}", fmt::join(keys, ", "));

@@ -10,7 +10,7 @@
 
 #include "platform/child/executable.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/address.h"
 
@@ -29,14 +29,11 @@ Result<ProcessOptions> postgres_login(const DevDatabase& database) {
   for (const auto& [name, value] : database.variables) {
     if (name.starts_with("PG")) command.environment[name] = value;
   }
-  std::string_view rest = std::string_view(database.url).substr(database.url.find("://") + 3);
+  const Url given(database.url);
   std::string url = "postgresql://";
-  // Unlike split_url, libpq allows a "?" in the credentials.
-  if (rest.find('@') < rest.find('/')) {
-    std::string_view password = take_until(rest, '@');
-    url.append(take_until(password, ':')) += '@';
-    if (!password.empty()) command.environment["PGPASSWORD"] = unescaped(password);
-  }
+  if (given.login) url.append(given.user) += '@';
+  if (!given.password.empty()) command.environment["PGPASSWORD"] = unescaped(given.password);
+  std::string_view rest = given.location;
   const std::string_view place = take_until(rest, '?');
   if (place.contains('@')) return fail(unencoded_password());
   url += place;
@@ -72,7 +69,7 @@ std::map<std::string, std::string> mysql_parameters(std::string_view query) {
 
 // The service's grammar and time zone. The service accepts a zone that the server lacks only if that is the server's.
 std::string mysql_session(const DevDatabase& database) {
-  std::string zone = mysql_parameters(split_url(database.url).value_or(UrlParts()).query)["timezone"];
+  std::string zone = mysql_parameters(Url(database.url).query)["timezone"];
   if (zone.empty() || zone == "UTC") zone = "+00:00";
   std::erase_if(zone, [](char c) { return c == '\'' || c == '\\'; });
   return fmt::format(
@@ -82,12 +79,11 @@ std::string mysql_session(const DevDatabase& database) {
 }
 
 Result<ProcessOptions> mysql_login(const DevDatabase& database) {
-  UrlParts url = split_url(database.url).value_or(UrlParts());
+  Url url(database.url);
   if (url.path.contains('@') || url.query.contains('@')) return fail(unencoded_password());
-  std::string_view credentials = take_credentials(url.authority).value_or("");
   std::map<std::string, std::string> keys = mysql_parameters(url.query);
-  keys.try_emplace("user", unescaped(take_until(credentials, ':')));
-  keys.try_emplace("password", unescaped(credentials));
+  keys.try_emplace("user", unescaped(url.user));
+  keys.try_emplace("password", unescaped(url.password));
   // An option file would take precedence over the variable, and may lead to another server.
   ProcessOptions command{.program = {},
                          .arguments = {"--no-defaults", "--default-character-set=utf8mb4", "--user=" + keys["user"]},
@@ -97,7 +93,7 @@ Result<ProcessOptions> mysql_login(const DevDatabase& database) {
   }
   std::vector<std::string> place{"--protocol=socket", "--host=localhost", "--socket=" + keys["socket"]};
   if (keys["socket"].empty()) {
-    std::string host(take_until(url.authority, ','));
+    std::string host(take_until(url.hosts, ','));
     if (!host.contains(':') || host.ends_with(']')) host += ":3306";
     const Result<net::HostPort> address = net::HostPort::parse(host);
     if (!address) return fail(unencoded_password());

@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "platform/project/service_entry.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/address.h"
 
@@ -40,19 +40,15 @@ bool is_this_machine(const std::string& host) {
 /// Also takes host:port. Returns nullopt if a pod can use the value, or if its host is a reference.
 std::optional<LocalUrl> as_local_url(const Plan& plan, const json::value& written, BareHosts bare) {
   if (!written.is_string()) return std::nullopt;
-  std::string_view text = written.get_string();
+  const std::string_view text = written.get_string();
   if (text.starts_with("${")) return std::nullopt;
-  const bool is_plain_http = text.starts_with("http://");
-  // Not split_url: the scheme is optional, and a list of servers may follow.
-  if (const std::size_t scheme = text.find("://"); scheme != std::string_view::npos) text.remove_prefix(scheme + 3);
-  const std::string_view server = text.substr(0, text.find_first_of("/?,"));
-  std::string_view host_and_port = server;
-  take_credentials(host_and_port);
-  const Result<http::Authority> authority = http::Authority::parse(host_and_port);
+  const Url parts(text);
+  const std::string_view server = parts.hosts.substr(0, parts.hosts.find(','));
+  const Result<http::Authority> authority = http::Authority::parse(server);
   if (!authority) return std::nullopt;
   LocalUrl url{.port = authority->port.value_or(http::default_port("http")),
-               .is_plain_http = is_plain_http,
-               .rest = std::string(text.substr(server.size()))};
+               .is_plain_http = parts.scheme == "http",
+               .rest = std::string(parts.location.substr(server.size()))};
   const bool is_loopback = is_this_machine(authority->host);
   const bool is_looked_up = bare == BareHosts::kRegistry && url.port == http::default_port("http");
   for (const ServiceEntry& service : plan.project.services) {

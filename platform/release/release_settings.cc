@@ -8,6 +8,7 @@
 #include "platform/supervisor/launch_view.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/disk/internal/replace_file.h"
@@ -38,13 +39,11 @@ bool looks_like_a_secret(const std::string& name, const std::string& value) {
   const std::string literal = lower_case(without_references(value));
   const bool refers_to_secret = value.contains("${") && !value.contains(":-") && !value.contains("$${");
   if (!refers_to_secret && !secret_values_in({{name, literal}}).empty()) return true;
-  if (const std::size_t scheme = literal.find("://"); scheme != std::string::npos && literal.contains('@')) {
-    if (literal.find(':', scheme + 3) < literal.rfind('@') - 1) return true;
-  }
-  constexpr std::string_view kPassword = "password=";
-  const std::size_t at = literal.find(kPassword);
-  return at != std::string::npos && at + kPassword.size() < literal.size() &&
-         !std::string_view("&; ").contains(literal[at + kPassword.size()]);
+  // Where a reference was the whole value of a parameter, the next separator is left.
+  const Url url = Url::unencoded(literal);
+  return std::ranges::any_of(url.passwords(), [&url](std::string_view password) {
+    return password == url.password || !std::string_view("&; ").contains(password.front());
+  });
 }
 
 Result<> add_env_file(const std::string& path, Variables& variables) {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform {
@@ -52,12 +53,11 @@ std::string until_secret(std::string_view text, bool& follows_secret_name) {
     const auto cut = [&](std::size_t kept) { return fmt::format("{}{}", text.substr(0, start + kept), kHiddenValue); };
     if (!word.empty() && std::exchange(follows_secret_name, precedes_a_secret(word)) && !is_bare_reference(word))
       return cut(0);
-    const std::size_t scheme = word.find("://");
-    if (scheme != std::string_view::npos && word.find_first_of("@?", scheme) != std::string_view::npos)
-      return cut(scheme + 3);
+    if (const Url url(word); word.contains("://") && (Url::unencoded(word).login || url.location.contains('?')))
+      return cut(url.scheme.size() + 3);
     // An address without a scheme, as user:password@tcp(host)/name or user/password@host.
     const std::size_t user_end = word.find_first_of(":/");
-    const std::size_t at = word.rfind('@');
+    const std::size_t at = word.rfind('@');  // tidy: allow(url) these addresses are no URLs
     if (at != std::string_view::npos && user_end < at && !is_bare_reference(word)) {
       const std::size_t equals = word.find('=');
       return cut(std::min(user_end, equals) + 1);
@@ -192,10 +192,7 @@ std::set<std::string> secret_values_in(const Environment& environment) {
   std::set<std::string> values;
   for (const auto& [name, value] : environment) {
     if (names_a_secret(name) && !value.starts_with('/')) values.insert(value);
-    const std::size_t scheme = value.find("://");
-    const std::size_t colon = scheme == std::string::npos ? scheme : value.find(':', scheme + 3);
-    const std::size_t at = value.rfind('@');
-    if (at != std::string::npos && colon < at) values.insert(value.substr(colon + 1, at - colon - 1));
+    for (const std::string_view password : Url(value).passwords()) values.emplace(trim(password, " '"));
   }
   std::erase_if(values, [](const std::string& value) { return value.size() < kMinSecretBytes; });
   return values;

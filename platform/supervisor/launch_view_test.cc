@@ -88,9 +88,10 @@ TEST(LaunchView, finds_the_values_that_messages_must_not_contain) {
   EXPECT_EQ(secret_values_in({{"PARTNER_KEY", "open-sesame"},
                               {"SKERRY_DATABASE", "postgres://shop:p@ss/word@db:5432/shop"},
                               {"KEY_FILE", "/etc/partner.key"},
+                              {"ARCHIVE", "host=db password='in quotes' port=1"},
                               {"AUTH", "off"},
                               {"PARTNER", "https://partner.test:8443/rates"}}),
-            (std::set<std::string>{"open-sesame", "p@ss/word"}));
+            (std::set<std::string>{"in quotes", "open-sesame", "p@ss/word"}));
 }
 
 }  // namespace

@@ -7,6 +7,8 @@
 #include <cctype>
 #include <string_view>
 
+#include "skerry/base/internal/url.h"
+
 namespace skerry::platform {
 namespace {
 
@@ -20,14 +22,19 @@ bool looks_random(std::string_view word) {
   return changes >= 4;
 }
 
-std::string without_random_words(const std::string& text) {
-  static const RE2 kLongWord("([A-Za-z0-9]{20,})");
+std::string url_for_notification(std::string_view text) {
+  const Url url = Url::unencoded(text);
+  // The "@" may be one of the query, whose rest must not be shown either.
+  return url.password.contains('?') ? std::string(url.scheme).append("://").append(kHiddenSecret) : url.redacted();
+}
+
+// Replaces each match of the pattern's one group by what `shown` makes of it.
+std::string with_matches_replaced(const std::string& text, const RE2& pattern, std::string (*shown)(std::string_view)) {
   std::string kept;
   re2::StringPiece rest(text);
   const char* done = text.data();
-  for (re2::StringPiece word; RE2::FindAndConsume(&rest, kLongWord, &word);) {
-    if (!looks_random({word.data(), word.size()})) continue;
-    kept.append(done, word.data()).append(kHiddenSecret);
+  for (re2::StringPiece word; RE2::FindAndConsume(&rest, pattern, &word);) {
+    kept.append(done, word.data()).append(shown({word.data(), word.size()}));
     done = word.data() + word.size();
   }
   return kept.append(done, text.data() + text.size());
@@ -42,6 +49,9 @@ std::string without_secrets(std::string text, const std::vector<std::string>& se
       text.replace(at, secret.size(), kHiddenSecret);
     }
   }
+  static const RE2 kUrl(R"((\w+://\S+))");
+  static const RE2 kLongWord("([A-Za-z0-9]{20,})");
+  // The user may be a token.
   static const RE2 kLogin(R"((://)[^/\s]*@)");
   static const RE2 kQuery(R"((/[^\s?]*\?)[^\s"']+)");
   static const RE2 kScheme(R"((?i)\b((?:bearer|basic) )[A-Za-z0-9._~+/=-]{12,})");
@@ -55,6 +65,7 @@ std::string without_secrets(std::string text, const std::vector<std::string>& se
   static const RE2 kKnownKey(R"(\b(?:[sr]k_(?:live|test)_|gh[opsu]_|github_pat_|xox[abps]-|glpat-|AKIA)[\w-]{8,})");
   static const RE2 kHookPath(R"((hooks\.slack\.com/|/api/webhooks/)[^\s"']+)");
   static const RE2 kJwt(R"(\beyJ[A-Za-z0-9_-]+\.[A-Za-z0-9_.-]+)");
+  text = with_matches_replaced(text, kUrl, url_for_notification);
   RE2::GlobalReplace(&text, kLogin, R"(\1(hidden)@)");
   RE2::GlobalReplace(&text, kQuery, R"(\1(hidden))");
   RE2::GlobalReplace(&text, kHeader, R"(\1(hidden))");
@@ -66,7 +77,8 @@ std::string without_secrets(std::string text, const std::vector<std::string>& se
   RE2::GlobalReplace(&text, kHookPath, R"(\1(hidden))");
   RE2::GlobalReplace(&text, kJwt, "(hidden)");
   std::ranges::replace_if(text, [](unsigned char byte) { return (byte < ' ' && byte != '\n') || byte == 0x7f; }, ' ');
-  return without_random_words(text);
+  return with_matches_replaced(
+      text, kLongWord, [](std::string_view word) { return std::string(looks_random(word) ? kHiddenSecret : word); });
 }
 
 }  // namespace skerry::platform

@@ -9,6 +9,8 @@ namespace {
 TEST(SecretHiding, hides_secrets_and_keeps_the_error) {
   const auto shown = [](const char* text) { return without_secrets(text, {"open sesame"}); };
   EXPECT_EQ(shown("the key 'open sesame' is wrong"), "the key '(hidden)' is wrong");
+  EXPECT_EQ(shown("401 for http://api:80/v1?to=a@b.test&key=abc twice"), "401 for http://(hidden) twice");
+  EXPECT_EQ(shown("bad URL amqp://shop:hun/ter2@rabbit here"), "bad URL amqp://(hidden)@rabbit here");
   EXPECT_EQ(shown("cannot reach postgres://shop:hunter2@db/shop"), "cannot reach postgres://(hidden)@db/shop");
   EXPECT_EQ(shown("401 for url: https://api.test/v1?key=abc&x=1 twice"),
             "401 for url: https://api.test/v1?(hidden) twice");

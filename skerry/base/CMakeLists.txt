@@ -3,13 +3,13 @@ skerry_library(base
        internal/quantity.cc internal/rfc3339.cc internal/saved_text.cc json/tape.cc
        internal/constraints.cc internal/type_mapping.cc internal/value_types.cc internal/error_list.cc rules.cc
        internal/edition.cc internal/mapping_faults.cc internal/time_zone.cc
-       internal/decimal.cc internal/decimal_text.cc time_types.cc
+       internal/decimal.cc internal/decimal_text.cc internal/url.cc time_types.cc
        internal/clock_jumps.cc
   DEPS fmt::fmt Boost::json
   PRIVATE_DEPS simdjson::simdjson skerry_re2
   TESTS clock_test.cc encoding_test.cc error_test.cc ids_test.cc json_mapping_test.cc json_test.cc json_writer_test.cc
         utf8_test.cc internal/lru_map_test.cc internal/quantity_test.cc internal/rfc3339_test.cc
-        internal/saved_text_test.cc internal/text_test.cc internal/url_parts_test.cc internal/varint_test.cc
+        internal/saved_text_test.cc internal/text_test.cc internal/url_test.cc internal/varint_test.cc
         internal/throttle_test.cc
         model_test.cc rules_test.cc internal/mapping_faults_test.cc internal/time_zone_test.cc
         internal/decimal_test.cc internal/json_tag_test.cc time_types_test.cc

@@ -10,7 +10,7 @@
 
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::http {
@@ -73,22 +73,17 @@ std::string variable(const char* lower, const char* capitals) {
 }  // namespace
 
 Result<Proxy> Proxy::parse(std::string_view url) {
+  const Url parts = Url::unencoded(url);
   const auto refuse = [&](std::string_view why) {
-    // Omit the userinfo, which may contain a password.
-    std::string_view shown = url;
-    take_credentials(shown);
-    return fail(Error::invalid_argument("invalid proxy URL \"{}\": {}", shown, why));
+    return fail(Error::invalid_argument("invalid proxy URL \"{}\": {}", parts.login ? parts.location : url, why));
   };
-  std::string_view rest = url;
-  if (rest.starts_with(kHttpScheme)) {
-    rest.remove_prefix(kHttpScheme.size());
-  } else if (rest.find("://") != std::string_view::npos) {
+  if (url.contains("://") && !url.starts_with(kHttpScheme))
     return refuse("only http:// is supported between client and proxy");
-  }
+  std::string_view rest = parts.location;
   if (rest.ends_with('/')) rest.remove_suffix(1);
   Proxy proxy;
-  if (const std::optional<std::string_view> encoded = take_credentials(rest)) {
-    const std::optional<std::string> credentials = percent_decode(*encoded);
+  if (parts.login) {
+    const std::optional<std::string> credentials = percent_decode(*parts.login);
     if (!credentials) return refuse("invalid percent-encoding in the user name or password");
     proxy.authorization = "Basic " + base64_encode(*credentials);
   }

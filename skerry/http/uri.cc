@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "skerry/base/internal/text.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/limit.h"
 
@@ -129,23 +129,23 @@ bool is_valid_authority(std::string_view text) { return split_authority(text).ha
 
 Result<Uri> Uri::parse(std::string_view text) {
   if (text.size() > kMaxUriBytes) return fail(Error::invalid_argument("the URI is longer than {} bytes", kMaxUriBytes));
-  const std::optional<UrlParts> parts = split_url(text);
-  if (!parts) return fail(Error::invalid_argument("the URI has no scheme"));
+  const Url parts(text);
+  if (parts.scheme.empty()) return fail(Error::invalid_argument("the URI has no scheme"));
   Uri uri;
-  uri.scheme = lower_case(parts->scheme);
+  uri.scheme = lower_case(parts.scheme);
   if (uri.scheme != "http" && uri.scheme != "https") {
     return fail(Error::invalid_argument("unsupported URI scheme; expected http or https"));
   }
-  const std::string_view host_port = parts->authority.substr(0, parts->authority.find('#'));
+  const std::string_view host_port = parts.authority.substr(0, parts.authority.find('#'));
   Result<Authority> authority = Authority::parse(host_port);
   if (!authority) return fail(std::move(authority));
   uri.host = std::move(authority->host);
   uri.port = authority->port.value_or(default_port(uri.scheme));
-  if (host_port.size() < parts->authority.size() || !is_valid_encoded(parts->path) || !is_valid_encoded(parts->query)) {
+  if (host_port.size() < parts.authority.size() || !is_valid_encoded(parts.path) || !is_valid_encoded(parts.query)) {
     return fail(Error::invalid_argument("the URI has a character that must be escaped, or a malformed escape"));
   }
-  uri.path += parts->path;
-  uri.query = parts->query;
+  uri.path += parts.path;
+  uri.query = parts.query;
   return uri;
 }
 

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "skerry/base/internal/url.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::otlp {
@@ -43,7 +44,7 @@ Result<Endpoint> Endpoint::parse(std::string_view text, std::optional<Protocol> 
     return fail(
         Error::invalid_argument("invalid collector URL '{}': expected grpc://HOST:PORT, HOST:PORT or "
                                 "http://HOST:PORT/PATH",
-                                text));
+                                Url(text).redacted()));
   }
   const Protocol chosen = text.starts_with(kGrpcScheme) ? Protocol::kGrpc : protocol.value_or(Protocol::kGrpc);
   const std::uint16_t port = authority->port.value_or(chosen == Protocol::kGrpc ? kGrpcPort : kHttpPort);

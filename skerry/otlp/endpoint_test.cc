@@ -34,6 +34,12 @@ TEST(OtlpEndpoint, the_https_scheme_means_the_same_over_tls) {
   EXPECT_EQ(endpoint_of("https://collector:4317"), (Endpoint{Protocol::kGrpc, "collector:4317", "", true}));
 }
 
+TEST(OtlpEndpoint, a_refusal_shows_no_password) {
+  const Result<Endpoint> refused = Endpoint::parse("grpc://ada:hun/ter2@collector");
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().message().contains("grpc://ada:***@collector"));
+}
+
 TEST(OtlpEndpoint, rejects_other_forms) {
   for (const char* text : {"", "http://", "http://host:port", "host:70000", "ftp://host", "a b", "http://h?q=1"}) {
     EXPECT_FALSE(Endpoint::parse(text).has_value()) << text;

@@ -17,7 +17,7 @@
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/testing/internal/noted_sql.h"
 
@@ -49,13 +49,12 @@ class ScratchDatabase {
       url_ = "sqlite:" + folder_.path("scratch.db");
       return;
     }
-    const std::optional<UrlParts> parts = split_url(beside.url);
-    if (!parts || parts->query.contains("dbname=")) refuse_check("write the server as postgres://USER@HOST/DATABASE");
+    const Url parts(beside.url);
+    if (parts.query.contains("dbname=")) refuse_check("write the server as postgres://USER@HOST/DATABASE");
     server_ = {.url = beside.url};
     const bool is_mysql = sql::engine_of(beside.url) == sql::Engine::kMysql;
-    const std::string authority = is_mysql ? as_own_user(*parts) : std::string(parts->authority);
-    url_ =
-        fmt::format("{}://{}/{}{}{}", parts->scheme, authority, name_, parts->query.empty() ? "" : "?", parts->query);
+    const std::string authority = is_mysql ? as_own_user(parts) : std::string(parts.authority);
+    url_ = fmt::format("{}://{}/{}{}{}", parts.scheme, authority, name_, parts.query.empty() ? "" : "?", parts.query);
     Result<> created = create("create database " + name_, "drop database " + name_);
     if (created && is_mysql) created = create_user();
     if (created) return;
@@ -69,11 +68,10 @@ class ScratchDatabase {
   const std::string& url() const { return url_; }
 
  private:
-  std::string as_own_user(UrlParts parts) const {
+  std::string as_own_user(const Url& parts) const {
     if (lower_case(parts.query).contains("user=") || lower_case(parts.query).contains("password="))
       refuse_check("write the server as mysql://USER:PASSWORD@HOST");
-    (void)take_credentials(parts.authority);
-    return fmt::format("{}:{}@{}", name_, password_, parts.authority);
+    return fmt::format("{}:{}@{}", name_, password_, parts.hosts);
   }
 
   // A migration can name any database of a MySQL server, so it runs as a user who can write only to this one.

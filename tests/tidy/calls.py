@@ -55,6 +55,11 @@ RULES = [
     shared_helper("utf8", r"(?i)while \(.*& 0xc0u?\) == 0x80", "utf8_prefix", "text"),
     shared_helper("rfc3339", r"%(d|F)T%|-(\{:02d?\}|%02d)T", "format_rfc3339", "rfc3339"),
     shared_helper("varint", r">>= 7\b", "put_varint", "varint"),
+    # These divide a request's target, a path, an e-mail address, a template, or the name of a route.
+    shared_helper("url", r"""find\("://"|find\('@'\)|find_(first|last)_of\("[@/?:#]*@[@/?:#]*"|find\("password=""",
+                  "Url", "url", "skerry/http/http1_parser.cc", "skerry/sql/sqlite/sqlite_backend.cc",
+                  "skerry/grpc/validation/formats.cc", "platform/scaffold/templates.cc",
+                  "platform/gateway/protection/mechanism.cc", "platform/operations/gateway/gateway_routes.cc"),
     # The gateway's cache has several entries for a key.
     shared_helper("lru", r"\.splice\(([\w.>-]+)\.(begin|end)\(\), \1,", "LruMap", "lru_map",
                   "platform/gateway/cache/cache_store.cc"),

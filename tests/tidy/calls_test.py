@@ -59,6 +59,8 @@ class BannedCallsTest(unittest.TestCase):
                            ("text.h", "while (end > 0 && (s[end] & 0xC0U) == 0x80U) --end;"),
                            ("rfc3339.cc", 'format("{:%Y-%m-%dT%H:%M:%S}", t);'),
                            ("rfc3339.cc", 'format("{:04}-{:02}-{:02}T{:02}", y, m, d, h);'),
+                           ("url.cc", 'url.substr(url.find("://") + 3);'), ("url.cc", "at = url.rfind('@');"),
+                           ("url.cc", 'url.find_first_of("@/");'), ("url.cc", 'url.find("password=");'),
                            ("varint.h", "for (; n >= 0x80; n >>= 7) put(n);"),
                            ("lru_map.h", "shard.order.splice(shard.order.begin(), shard.order, it);")]:
             for path in "skerry/net/a.cc", "skerry/base/internal/a.h", "platform/etcd/a.h", "cmd/skerry/a.cc":
@@ -69,7 +71,8 @@ class BannedCallsTest(unittest.TestCase):
     def test_code_that_only_resembles_a_shared_helper_passes(self) -> None:
         for line in ["c = to_lower(c);", "return c - 'A' + 10;", "std::string_view trimmed = trim(text);",
                      "if (s.starts_with(' ')) s.remove_prefix(1);", "bool continues = (c & 0xc0) == 0x80;",
-                     'format("{:%F %T}", t);', "done.splice(done.end(), waiting, it);"]:
+                     'format("{:%F %T}", t);', "done.splice(done.end(), waiting, it);",
+                     'url.contains("://");', "url.path.contains('@');"]:
             self.assertFalse(self.banned("skerry/net/a.cc", line), line)
 
     def test_tests_may_throw_and_start_threads(self):

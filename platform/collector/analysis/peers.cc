@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "platform/collector/traces/requests/request_summary.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/uri.h"
 #include "skerry/telemetry/attribute.h"
 
@@ -32,12 +33,10 @@ SpanPeer peer_of(const OtlpSpan& span) {
   std::string port = first_attribute(all, {"server.port", "net.peer.port"});
   if (host.empty()) {
     // Only the origin is parsed, because the rest may be cut or hold anything.
-    const std::string url = first_attribute(all, {"url.full", "http.url"});
-    const std::size_t scheme = url.find("://");
-    if (scheme != std::string::npos) {
-      std::string authority = url.substr(scheme + 3, url.find_first_of("/?#", scheme + 3) - scheme - 3);
-      authority.erase(0, authority.rfind('@') + 1);
-      if (const Result<http::Uri> parsed = http::Uri::parse(url.substr(0, scheme + 3) + authority)) {
+    const std::string full = first_attribute(all, {"url.full", "http.url"});
+    const Url url(std::string_view(full).substr(0, full.find('#')));
+    if (!url.scheme.empty()) {
+      if (const Result<http::Uri> parsed = http::Uri::parse(fmt::format("{}://{}", url.scheme, url.hosts))) {
         host = parsed->host;
         port = std::to_string(parsed->port);
       }

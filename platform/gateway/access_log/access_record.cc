@@ -8,7 +8,7 @@
 #include <ctime>
 
 #include "skerry/base/internal/rfc3339.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/base/json_writer.h"
 
 namespace skerry::platform::gateway {
@@ -105,10 +105,8 @@ std::string loggable_query(std::string_view query, std::span<const std::string> 
 
 std::string loggable_url(std::string_view url) {
   std::string text(url.substr(0, url.find_first_of("?#")));
-  UrlParts parts = split_url(text).value_or(UrlParts());
-  if (const auto credentials = take_credentials(parts.authority)) {
-    text.erase(static_cast<std::size_t>(credentials->data() - text.data()), credentials->size() + 1);
-  }
+  if (const Url parts(text); parts.login && !parts.scheme.empty())
+    text = std::string(parts.scheme).append("://").append(parts.location);
   for (std::size_t at = text.find(';'); at != std::string::npos; at = text.find(';', at)) {
     text.erase(at, text.find('/', at) - at);
   }

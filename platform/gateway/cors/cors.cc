@@ -10,7 +10,7 @@
 #include "platform/gateway/stage/run_middleware.h"
 #include "platform/gateway/transcoding/grpc_web.h"
 #include "platform/settings/failed_checks.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::platform::gateway {
@@ -21,7 +21,9 @@ constexpr std::size_t kMaxOriginBytes = 300;
 
 /// Whether a browser could send this in Origin. Any scheme is valid, because apps and extensions have their own.
 bool is_serialized_origin(std::string_view origin) {
-  const auto [scheme, host, path, query] = split_url(origin).value_or(UrlParts());
+  const Url url(origin);
+  const std::string_view scheme = url.scheme;
+  const std::string_view host = url.authority;
   if (origin != fmt::format("{}://{}", scheme, host)) return false;
   if ((scheme == "http" && host.ends_with(":80")) || (scheme == "https" && host.ends_with(":443"))) return false;
   return http::internal::is_token(scheme) && !host.empty() &&

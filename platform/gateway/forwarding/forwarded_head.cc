@@ -2,13 +2,12 @@
 #include "platform/gateway/forwarding/forwarded_head.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 #include <vector>
 
 #include "platform/gateway/stage/sockets.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/uri.h"
 #include "skerry/http/websocket.h"
@@ -101,9 +100,9 @@ http::RequestHead forwarded_request(const http::Request& request, const Route& r
       .method = request.method, .target = request.target, .authority = route.service, .headers = request.headers};
   if (is_socket_url(route.url)) {
     head.authority = kSocketHost;
-  } else if (const std::optional<UrlParts> url = split_url(route.url)) {
-    head.scheme = url->scheme;
-    head.authority = url->authority;
+  } else if (const Url url(route.url); !url.scheme.empty()) {
+    head.scheme = url.scheme;
+    head.authority = url.authority;
   }
   if (route.sends_clients_host() && !request.authority.empty()) head.authority = request.authority;
   http::Headers& headers = head.headers;

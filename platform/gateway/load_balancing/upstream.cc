@@ -14,7 +14,7 @@
 #include "platform/gateway/stage/setup.h"
 #include "platform/gateway/stage/sockets.h"
 #include "skerry/async/scope.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/discovery/internal/secure_port.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/failing_endpoints.h"
@@ -90,10 +90,10 @@ std::shared_ptr<Upstream> Upstream::of(Setup& setup, const Route& route) {
     options.tls = nullptr;
     options.max_connections = gateway.limits.max_connections_per_url;
     if (settings.addresses.empty()) options.settings.addresses = {{.host = route.url}};
-  } else if (const std::optional<UrlParts> url = split_url(route.url)) {
+  } else if (const Url url(route.url); !url.scheme.empty()) {
     // Only a health check speaks HTTP with the upstream of a TCP route.
-    options.scheme = route.url.starts_with(kTcpScheme) ? "http" : url->scheme;
-    options.authority = url->authority;
+    options.scheme = route.url.starts_with(kTcpScheme) ? "http" : url.scheme;
+    options.authority = url.authority;
     options.resolver = defaults->resolver;
     options.tls = route.tls ? route.tls : defaults->tls;
     options.max_connections = gateway.limits.max_connections_per_url;

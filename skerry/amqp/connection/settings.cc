@@ -6,7 +6,7 @@
 
 #include "skerry/amqp/protocol/wire.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::amqp::internal {
@@ -52,29 +52,30 @@ std::unexpected<Error> invalid_url(std::string_view problem) {
 
 Result<Settings> parse_url(std::string_view url) {
   Settings settings;
-  auto [scheme, hosts, path, query] = split_url(url).value_or(UrlParts{});
-  if (scheme == "amqps") {
+  Url parts(url);
+  if (parts.scheme == "amqps") {
     settings.tls = net::TlsClientOptions{.protocols = {}};
-  } else if (scheme != "amqp") {
+  } else if (parts.scheme != "amqp") {
     return invalid_url("it must start with amqp:// or amqps://");
   }
   if (!http::percent_decode(url)) return invalid_url("write % as %25");
-  if (path.contains('@') || query.contains('@')) return invalid_url("write /, ? and @ in values as %2F, %3F and %40");
-  if (std::optional<std::string_view> credentials = take_credentials(hosts)) {
-    settings.user = unescaped(take_until(*credentials, ':'));
-    settings.password = unescaped(*credentials);
+  if (parts.path.contains('@') || parts.query.contains('@'))
+    return invalid_url("write /, ? and @ in values as %2F, %3F and %40");
+  if (parts.login) {
+    settings.user = unescaped(parts.user);
+    settings.password = unescaped(parts.password);
   }
-  if (!path.empty()) settings.virtual_host = unescaped(path);
+  if (!parts.path.empty()) settings.virtual_host = unescaped(parts.path);
   if (settings.virtual_host.size() > kMaxShortStringBytes) return invalid_url("the virtual host is too long");
   do {
-    std::string host(take_until(hosts, ','));
+    std::string host(take_until(parts.hosts, ','));
     if (!host.contains(':') || host.ends_with(']')) host += settings.tls ? ":5671" : ":5672";
     Result<net::HostPort> parsed = net::HostPort::parse(host);
     if (!parsed || parsed->host.empty()) return invalid_url("expected HOST or HOST:PORT, separated by commas");
     settings.hosts.push_back(*std::move(parsed));
-  } while (!hosts.empty());
-  while (!query.empty()) {
-    std::string_view value = take_until(query, '&');
+  } while (!parts.hosts.empty());
+  while (!parts.query.empty()) {
+    std::string_view value = take_until(parts.query, '&');
     const std::string_view name = take_until(value, '=');
     if (!apply_parameter(settings, name, unescaped(value))) {
       return invalid_url(

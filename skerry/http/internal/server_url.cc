@@ -11,7 +11,7 @@
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/base/json.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/http/uri.h"
@@ -20,21 +20,20 @@ namespace skerry::http::internal {
 
 Result<ServerUrl> ServerUrl::parse(std::string_view text) {
   constexpr std::size_t kMaxServers = 64;
-  std::optional<UrlParts> parts = split_url(text);
-  if (!parts) return fail(Error::invalid_argument("expected SCHEME://HOST:PORT"));
-  ServerUrl url{.scheme = std::string(parts->scheme)};
-  // Not only in the authority, because a password may contain a slash or a question mark.
-  if (text.substr(url.scheme.size()).contains('@')) {
+  Url parts(text);
+  if (parts.scheme.empty()) return fail(Error::invalid_argument("expected SCHEME://HOST:PORT"));
+  ServerUrl url{.scheme = std::string(parts.scheme)};
+  if (Url::unencoded(text).login) {
     return fail(
         Error::invalid_argument("the URL cannot hold credentials; use token_file or password_file, and %40 for an @"));
   }
-  const Result<Query> query = Query::parse(parts->query);
+  const Result<Query> query = Query::parse(parts.query);
   if (!query) return fail(Error::invalid_argument("the parameters after the ? are malformed"));
   for (const auto& [name, value] : query->parameters()) url.parameters[name] = value;
-  url.path = parts->path;
+  url.path = parts.path;
   if (url.path.ends_with('/')) url.path.pop_back();
-  while (!parts->authority.empty()) {
-    const std::string_view server = trim_start(take_until(parts->authority, ','), " ");
+  while (!parts.authority.empty()) {
+    const std::string_view server = trim_start(take_until(parts.authority, ','), " ");
     const Result<Authority> authority = Authority::parse(server);
     if (!authority || authority->host.empty() || url.path.contains("//")) {
       return fail(

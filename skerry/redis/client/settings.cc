@@ -5,7 +5,7 @@
 
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::redis::internal {
@@ -63,7 +63,9 @@ Result<> read_hosts(std::string_view hosts, Settings& settings) {
 
 Result<> read_url(std::string_view url, Settings& settings) {
   if (!http::percent_decode(url)) return invalid_url("write a percent sign as %25");
-  auto [variant, hosts, path, query] = split_url(url).value_or(UrlParts{.scheme = url});
+  const Url parts(url);
+  std::string_view variant = parts.scheme;
+  std::string_view path = parts.path;
   if (variant == "unix") variant = "redis+unix";
   const std::string_view scheme = take_until(variant, '+');
   settings.uses_tls = scheme == "rediss" || scheme == "valkeys";
@@ -74,15 +76,12 @@ Result<> read_url(std::string_view url, Settings& settings) {
     return invalid_url("expected redis://, redis+cluster://, redis+sentinel:// or redis+unix://, or rediss for TLS");
   }
 
-  if (std::optional<std::string_view> credentials = take_credentials(hosts)) {
-    // As in redis-cli, a single word is the password.
-    if (credentials->contains(':')) set_unless_given(settings.options.user, take_until(*credentials, ':'));
-    set_unless_given(settings.options.password, *credentials);
-  }
+  set_unless_given(settings.options.user, parts.user);
+  set_unless_given(settings.options.password, parts.password);
   if (variant == "unix") {
-    if (!hosts.empty() || path.empty()) return invalid_url("expected redis+unix:///PATH");
+    if (!parts.hosts.empty() || path.empty()) return invalid_url("expected redis+unix:///PATH");
     settings.seeds.push_back({"unix:/" + http::percent_decode(std::exchange(path, {})).value_or("")});
-  } else if (Result<> read = read_hosts(hosts, settings); !read) {
+  } else if (Result<> read = read_hosts(parts.hosts, settings); !read) {
     return read;
   }
   if (settings.deployment == Deployment::kSentinel) {
@@ -92,7 +91,7 @@ Result<> read_url(std::string_view url, Settings& settings) {
 
   std::string database(path);
   const std::string given_name = settings.options.tls.server_name;
-  if (Result<> read = read_parameters(query, settings.options, database); !read) return read;
+  if (Result<> read = read_parameters(parts.query, settings.options, database); !read) return read;
   if (!settings.uses_tls && settings.options.tls.server_name != given_name) {
     return invalid_url("server_name is set, so the scheme must start with rediss");
   }

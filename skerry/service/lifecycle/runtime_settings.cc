@@ -4,6 +4,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/config/json_schema.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/middleware.h"
@@ -59,10 +60,7 @@ telemetry::LogLevel to_log_level(RuntimeLogLevel level) {
 // libpq prefers a parameter to the same setting earlier in the URL.
 void set_url_parameter(std::string& url, std::string_view name, const std::optional<std::string>& value) {
   if (url.empty() || !value) return;
-  // An unencoded question mark may be part of the password.
-  const std::size_t host = url.find_first_of("@/", url.find("://") + 3);
-  const bool has_query = url.find('?', host != std::string::npos && url[host] == '@' ? host : 0) != std::string::npos;
-  if (!url.ends_with('?') && !url.ends_with('&')) url += has_query ? '&' : '?';
+  if (!url.ends_with('?') && !url.ends_with('&')) url += Url(url).location.contains('?') ? '&' : '?';
   url += fmt::format("{}={}", name, http::percent_encode(*value));
 }
 

@@ -4,7 +4,8 @@
 #include <algorithm>
 #include <array>
 
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/address.h"
 
@@ -75,28 +76,27 @@ Result<> choose_database(std::string_view path, const std::string& schema, Keywo
 }  // namespace
 
 Result<std::vector<Host>> parse_url(std::string_view url, const std::string& schema) {
-  std::optional<UrlParts> parts = split_url(url);
+  Url parts(url);
   // With an unencoded "/" or "?" in the password, part of it would be looked up as a host.
-  if (!parts || (parts->scheme != "mysql" && parts->scheme != "mariadb") || parts->path.contains('@') ||
-      parts->query.contains('@') || !http::percent_decode(url) || decoded(url).contains('\0'))
+  if ((parts.scheme != "mysql" && parts.scheme != "mariadb") || parts.path.contains('@') || parts.query.contains('@') ||
+      !http::percent_decode(url) || decoded(url).contains('\0'))
     return fail(malformed_url());
   Keywords keywords;
-  std::string_view credentials = take_credentials(parts->authority).value_or("");
-  keywords["user"] = decoded(take_until(credentials, ':'));
-  keywords["password"] = decoded(credentials);
-  Result<> read = read_parameters(parts->query, keywords);
+  keywords["user"] = decoded(parts.user);
+  keywords["password"] = decoded(parts.password);
+  Result<> read = read_parameters(parts.query, keywords);
   if (read) read = choose_tls_mode(keywords);
-  if (read) read = choose_database(parts->path, schema, keywords);
+  if (read) read = choose_database(parts.path, schema, keywords);
   if (!read) return fail(std::move(read));
   if (keywords.contains("socket")) return std::vector<Host>{{keywords["socket"], 0, false, keywords}};
   std::vector<Host> hosts;
   do {
-    std::string name(take_until(parts->authority, ','));
+    std::string name(take_until(parts.hosts, ','));
     if (!name.contains(':') || name.ends_with(']')) name += ":3306";
     const auto address = net::HostPort::parse(name);
     if (!address || address->host.empty() || address->is_unix() || name.contains('(')) return fail(malformed_url());
     hosts.push_back({address->host, address->port, true, keywords});
-  } while (!parts->authority.empty());
+  } while (!parts.hosts.empty());
   return hosts;
 }
 

@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "skerry/base/internal/number.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/net/internal/system_trust.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/libpq.h"
@@ -43,22 +44,13 @@ Error malformed_url() {
       "parameter names and with special characters percent-encoded");
 }
 
-// Returns the database's name and the parameters, as libpq divides the URL: "/shop?sslmode=require".
-// Unlike split_url, libpq allows a "?" in the credentials.
-std::string_view after_hosts(std::string_view url) {
-  if (const std::size_t scheme = url.find("://"); scheme != std::string_view::npos) url.remove_prefix(scheme + 3);
-  if (const std::size_t at = url.find('@'); at < url.find('/')) url.remove_prefix(at + 1);
-  return url.substr(std::min(url.find_first_of("/?"), url.size()));
-}
-
 // libpq's own message may quote the password. So may the name of a parameter, if it precedes an "@" or follows a
 // password, because the password may have an unencoded "?" or "&".
-Error why_malformed(std::string_view url) {
-  const std::string_view rest = after_hosts(url);
-  if (rest.contains('@') || !rest.contains('?')) return malformed_url();
-  for (const std::string& parameter : split_at('&', rest.substr(rest.find('?') + 1))) {
+Error why_malformed(std::string_view query) {
+  if (query.contains('@')) return malformed_url();
+  for (const std::string& parameter : split_at('&', query)) {
     const std::string name = parameter.substr(0, parameter.find('='));
-    if (name.ends_with("password") || name == parameter) break;
+    if (is_password_parameter(name) || name == parameter) break;
     if (parse_url("postgres://?" + parameter)) continue;
     return Error::invalid_argument(
         "the PostgreSQL URL has the parameter \"{}\", which libpq does not know or whose value is malformed; remove "
@@ -94,10 +86,10 @@ Result<> apply_system_roots(Keywords& keywords) {
 Result<std::vector<Host>> parse_hosts(const std::string& url) {
   if (Result<> loaded = load_libpq(); !loaded) return fail(std::move(loaded));
   // With an unencoded "@" or "/" in the password, part of it would be looked up as a host or sent as a database name.
-  const std::string_view rest = after_hosts(url);
-  if (rest.substr(0, rest.find('?')).contains('@')) return fail(malformed_url());
+  const Url parts(url);
+  if (parts.path.contains('@')) return fail(malformed_url());
   const ParsedUrl parsed = parse_url(url);
-  if (!parsed) return fail(why_malformed(url));
+  if (!parsed) return fail(why_malformed(parts.query));
   Keywords keywords{{"fallback_application_name", "skerry"}};
   for (const PQconninfoOption* option = parsed.get(); option->keyword != nullptr; ++option) {
     if (option->val != nullptr) keywords[option->keyword] = option->val;

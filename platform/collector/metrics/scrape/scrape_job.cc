@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::collector {
@@ -81,7 +81,7 @@ Result<std::shared_ptr<const ScrapeJob>> ScrapeJob::make(const StaticTarget& ent
 
 ScrapeTarget relabelled(ScrapeTarget target) {
   const std::string url = target.url.substr(0, target.url.find('#'));
-  const UrlParts parts = split_url(url).value_or(UrlParts{});
+  const Url parts(url);
   const std::size_t path = parts.scheme.size() + std::string_view("://").size() + parts.authority.size();
   const std::size_t mark = std::min(url.find('?'), url.size());
   const std::string written = url.substr(std::min(mark + 1, url.size()));

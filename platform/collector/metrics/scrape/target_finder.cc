@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "skerry/base/internal/url_parts.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::collector {
@@ -46,7 +46,7 @@ Result<> TargetFinder::add_static(StaticTarget entry, const ScrapeSettings& sett
   const bool is_dns = entry.url.starts_with(kDnsPrefix);
   std::string url = entry.url.substr(is_dns ? kDnsPrefix.size() : 0);
   if (!url.substr(0, url.find('?')).contains("://")) url.insert(0, "http://");
-  const UrlParts parts = split_url(url).value_or(UrlParts{});
+  const Url parts(url);
   const std::size_t path = parts.scheme.size() + std::string_view("://").size() + parts.authority.size();
   const Result<net::HostPort> host = net::HostPort::parse(parts.authority);
   if (url[path] != '/') url.insert(path, "/metrics");
