@@ -59,7 +59,7 @@ default_toolchain() {
     cat "$TOOLCHAIN_CHOICE"
   elif has_suitable_packages; then
     if [[ -z $(missing_packages build) ]] || may_install; then echo system; else echo conda; fi
-  elif is_new_enough g++ 16 && type -P cmake ninja protoc >/dev/null; then
+  elif is_new_enough g++ 16 && type -P protoc cmake ninja >/dev/null; then
     echo system
   else
     echo conda

@@ -25,12 +25,11 @@ class CheckTest(unittest.TestCase):
     def setUp(self) -> None:
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.record = self.root / ".ci/passed.tsv"
-        presets = [{"name": name, "generator": "Ninja", "binaryDir": f"build/{name}",
-                    "cacheVariables": {"CMAKE_CXX_COMPILER": "clang++-19"}}
-                   for name in ("release", "debug", "asan", "plain")]
+        presets = [{"name": name, "generator": "Ninja", "binaryDir": f"build/{name}"}
+                   for name in ("release", "clang", "asan", "plain")]
         files = {".gitignore": "/build/", ".ci/passed.tsv": "",
                  "CMakePresets.json": json.dumps({"version": 6, "configurePresets": presets}),
-                 "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(p NONE)\nenable_testing()\n"
+                 "CMakeLists.txt": "cmake_minimum_required(VERSION 4.4)\nproject(p NONE)\nenable_testing()\n"
                                    "add_subdirectory(skerry)",
                  "skerry/CMakeLists.txt": "add_subdirectory(base)\nadd_subdirectory(sim)"}
         for name in ("base", "sim"):

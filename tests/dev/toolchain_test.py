@@ -16,7 +16,7 @@ from processes import Process  # noqa: E402
 
 BASIC_PROGRAMS = ("bash", "cat", "chmod", "dirname", "env", "grep", "ln", "mkdir", "mv", "printenv", "realpath", "rm",
                   "rmdir", "sed", "tail", "uname")
-CREATE = 'while [ "$1" != --prefix ]; do shift; done; mkdir -p "$2/bin" "$2/conda-meta"; ln -s "$0" "$2/bin/clang++"'
+CREATE = 'while [ "$1" != --prefix ]; do shift; done; mkdir -p "$2/bin" "$2/conda-meta"; ln -s "$0" "$2/bin/g++"'
 
 
 class ToolchainTest(unittest.TestCase):
@@ -28,9 +28,10 @@ class ToolchainTest(unittest.TestCase):
         shutil.copy(ROOT / "dev", self.clone)
         for name in BASIC_PROGRAMS:
             (self.folder / name).symlink_to(shutil.which(name))
-        for name in ("apt-get", "clang++-19", "dpkg-query", "ninja"):
+        for name in ("apt-get", "clang++-22", "dpkg-query", "ninja"):
             self.program(name)
         self.program("cmake", "echo cmake version 4.4.0")
+        self.program("g++", "echo g++ 16.2.0")
         self.program("node", "echo v26.0.0")
         self.program("nproc", "echo 2")
         self.program("id", "echo 0")
@@ -68,6 +69,22 @@ class ToolchainTest(unittest.TestCase):
             self.assertRegex(calls, f"(?m)^{'tool' if is_too_old else 'cmake'} --preset quick")
             shutil.rmtree(self.clone / "build")
 
+    def test_an_old_gcc_is_replaced_by_one_that_uses_the_systems_libraries(self):
+        self.program("g++", "echo g++ 12.2.0")
+        self.program("fetched")
+        self.program("micromamba", f'{CREATE}; ln -s {self.folder}/fetched "$2/bin/$(uname -m)-conda-linux-gnu-g++"')
+        self.program("ninja", "g++ -c a.cc")
+        calls = self.build("debian 12")
+        self.assertRegex(calls, "/build/tools/gcc gxx_impl_linux-.*=16")
+        self.assertRegex(calls, "(?m)^fetched --sysroot=/ .* -c a.cc$")
+
+    def test_the_compiler_can_be_chosen(self):
+        self.assertIn("/cmake/clang.cmake", self.build("debian 12"))
+        self.environment["SKERRY_CXX"] = "g++"
+        self.assertIn(f"COMPILER={self.folder}/g++ --fresh", self.build("debian 12"))
+        self.environment["SKERRY_CXX"] = "g++-17"
+        self.assertIn("g++-17 is not on PATH", self.build("debian 12", fails=True))
+
     def test_without_an_installer_an_old_cmake_stops_the_build_and_an_old_node_does_not(self):
         (self.folder / "micromamba").unlink()
         self.program("node", "echo v18.20.4")
@@ -78,16 +95,18 @@ class ToolchainTest(unittest.TestCase):
     def test_other_systems_and_users_without_root_get_conda(self):
         for system, user in (("rocky 9.4", 0), ("ubuntu 22.04", 0), ("debian 12", 1000)):
             self.program("id", f"echo {user}")
+            self.program("g++", "echo g++ 11.4.0")
             calls = self.build(system)
-            self.assertIn(f"COMPILER={self.clone}/build/toolchain/bin/clang++", calls)
+            self.assertIn(f"COMPILER={self.clone}/build/toolchain/bin/g++", calls)
             self.assertNotIn("apt-get", calls)
             shutil.rmtree(self.clone / "build")
 
     def test_the_choice_stays_until_another_one_configures_afresh(self):
+        self.build("debian 12")
         self.assertNotIn("--fresh", self.build("debian 12"))
         self.assertIn("--fresh", self.build("debian 12", "--toolchain", "conda"))
         self.assertNotRegex(self.build("debian 12"), "apt-get|micromamba|--fresh")
-        self.assertRegex(self.build("debian 12", "--toolchain=system"), r"clang\+\+-19 --fresh")
+        self.assertRegex(self.build("debian 12", "--toolchain=system"), r"clang[.]cmake --fresh")
 
     def test_a_moved_clone_installs_again(self):
         self.build("fedora 43")
