@@ -126,11 +126,15 @@ Task<> Notifier::deliver(Notification notification) {
   Lane& lane = lanes_[notification.destination];
   std::erase_if(lane.rule_turns, [](const auto& element) { return element.second.use_count() == 1; });
   const auto rule = lane.rule_turns.try_emplace(notification.rule(), std::make_shared<Mutex>()).first->second;
-  const Mutex::Guard rule_turn = co_await rule->lock();
-  const Mutex::Guard turn = co_await lane.turn.lock();
-  notification.contexts = co_await options_.contexts->of(notification.alerts, kMaxSearchesPerNotification);
+  std::vector<Mutex::Guard> turns;
   Backoff backoff(kDeliveryBackoff);
   for (int attempts = 1;; ++attempts) {
+    if (turns.empty()) {
+      turns.push_back(co_await rule->lock());
+      turns.push_back(co_await lane.turn.lock());
+    }
+    if (attempts == 1)
+      notification.contexts = co_await options_.contexts->of(notification.alerts, kMaxSearchesPerNotification);
     // What a host saw while it was cut off is no news once it is back.
     if (options_.is_sender && !options_.is_sender() && notification.is_firing()) co_return;
     const Result<> sent = co_await attempt(&notification).result();
@@ -138,7 +142,10 @@ Task<> Notifier::deliver(Notification notification) {
     note_outcome(notification.destination, sent);
     if (delivered) break;
     const Error& error = sent.error();
-    const bool transient = error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded;
+    // The refusal of one message, unlike an outage, is no reason for the others to wait.
+    const bool is_refused = error.code() == Code::kAborted;
+    if (is_refused) turns.clear();
+    const bool transient = is_refused || error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded;
     if (!transient || attempts == kMaxDeliveryAttempts) {
       log::error("cannot deliver a notification; it is tried again after the group interval",
                  {{"receiver", destination.receiver},

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "platform/collector/alerts/receivers/message_formats.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -108,6 +109,18 @@ TEST(Notifier, a_successor_sends_the_ends_of_what_its_predecessor_has_sent) {
   ASSERT_TRUE(second.notifier.adopt(first.notifier.record()));
   second.run_until([&] { return sent.size() == 3; });
   EXPECT_EQ(sent, (std::vector<std::string>{"+Outage", "-Outage", "+Outage"}));
+}
+
+TEST(Notifier, a_message_that_a_bot_refuses_holds_up_no_other) {
+  std::vector<std::string> sent;
+  TeamNotifier team([&](const Notification* one) {
+    sent.push_back(one->rule());
+    return end_as(check_chat_bot_response(ChatBot::kDingTalk, R"({"errcode":310000})"));
+  });
+  for (const char* rule : {"Disk", "Outage"})
+    team.notifier.put({{.labels = {{"alertname", rule}}, .starts_at = current_timestamp()}});
+  team.run_until([&] { return sent.size() >= 2; });
+  EXPECT_NE(sent.at(0), sent.at(1));
 }
 
 }  // namespace

@@ -316,7 +316,7 @@ Result<> check_chat_bot_response(ChatBot bot, std::string_view body) {
   const std::string problem = fmt::format("the bot refused the message with the code {}: {}", code, message);
   if (code == "-1") return fail(Error(Code::kUnavailable, problem));
   // The bots keep adding codes for their rate limits, so any refusal may be one.
-  return fail(retry_after(std::chrono::minutes(1), Error(Code::kUnavailable, problem)));
+  return fail(retry_after(std::chrono::minutes(1), Error(Code::kAborted, problem)));
 }
 
 Result<> check_slack_response(std::string_view body) {

@@ -50,7 +50,7 @@ JsonPost pagerduty_post(const PagerDutySettings& settings, const Notification& n
 JsonPost chat_bot_post(ChatBot bot, const ChatBotSettings& settings, const Notification& notification, Timestamp now,
                        const Wording& wording = {});
 
-/// The bots report failures inside a response with the status 200. A refusal is UNAVAILABLE, to be tried again after a
+/// The bots report failures inside a response with the status 200. A refusal is ABORTED, to be tried again after a
 /// minute. A response that is not a bot's is FAILED_PRECONDITION.
 Result<> check_chat_bot_response(ChatBot bot, std::string_view body);
 /// Slack's Web API also reports failures inside a 200. Fails with FAILED_PRECONDITION.

@@ -57,10 +57,10 @@ TEST(MessageFormats, reads_errors_inside_responses) {
     return check_chat_bot_response(bot, body).error().code();
   };
   EXPECT_TRUE(check_chat_bot_response(ChatBot::kFeishu, R"({"StatusCode":0})"));
-  EXPECT_EQ(code(ChatBot::kFeishu, R"({"code":19021,"msg":"sign"})"), Code::kUnavailable);
+  EXPECT_EQ(code(ChatBot::kFeishu, R"({"code":19021,"msg":"sign"})"), Code::kAborted);
   EXPECT_EQ(retry_after(check_chat_bot_response(ChatBot::kDingTalk, R"({"errcode":660026})").error()),
             std::chrono::minutes(1));
-  EXPECT_EQ(code(ChatBot::kDingTalk, R"({"errcode":130101})"), Code::kUnavailable);
+  EXPECT_EQ(code(ChatBot::kDingTalk, R"({"errcode":130101})"), Code::kAborted);
   EXPECT_EQ(code(ChatBot::kWeCom, "<html>"), Code::kFailedPrecondition);
 }
 
