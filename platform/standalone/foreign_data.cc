@@ -5,11 +5,10 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/disk/posix_disk.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::platform {
 
-Task<> warn_of_foreign_data(std::filesystem::path directory, std::vector<std::string> own_endings) {
+Task<> refuse_foreign_data(std::filesystem::path directory, std::vector<std::string> own_endings) {
   // The server reports a directory that cannot be read.
   const Result<std::vector<std::string>> names =
       co_await blocking([directory] { return disk::PosixDisk().list(directory.string()); }).result();
@@ -20,8 +19,9 @@ Task<> warn_of_foreign_data(std::filesystem::path directory, std::vector<std::st
     if (name != "lock" && name != "lost+found" && !name.starts_with('.')) found = name;
   }
   if (found.empty()) co_return;
-  log::warning("starting empty in a directory that holds other data; if you expected existing data, check --data",
-               {{"directory", directory.string()}, {"found", found}});
+  co_await Error::failed_precondition(
+      "{} holds other data, such as {}; give --data this server's directory, or an empty one", directory.string(),
+      found);
 }
 
 }  // namespace skerry::platform

@@ -9,8 +9,8 @@
 
 namespace skerry::platform {
 
-/// Warns if `directory` holds files, but none whose name has one of `own_endings`. The server then starts empty, which
-/// is seldom what its operator meant.
-Task<> warn_of_foreign_data(std::filesystem::path directory, std::vector<std::string> own_endings);
+/// FAILED_PRECONDITION if `directory` holds files, but none whose name has one of `own_endings`. The server would start
+/// empty there, although its operator expects data.
+Task<> refuse_foreign_data(std::filesystem::path directory, std::vector<std::string> own_endings);
 
 }  // namespace skerry::platform

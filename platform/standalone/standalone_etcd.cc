@@ -27,7 +27,7 @@ int run_etcd(const EtcdCommand& command) {
     for (const std::string& url : command.advertise) {
       options.advertise.push_back(url.contains("://") ? url : fmt::format("{}://{}", scheme, url));
     }
-    co_await warn_of_foreign_data(command.data, {".wal", ".snapshot"});
+    co_await refuse_foreign_data(command.data, {".wal", ".snapshot"});
     std::unique_ptr<etcd::Server> server = co_await etcd::Server::open(std::move(options));
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&] { return server->run(); });

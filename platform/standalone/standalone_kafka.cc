@@ -46,7 +46,7 @@ int run_kafka(const KafkaCommand& command) {
     const skerry::kafka::Properties passwords = options.sasl.passwords;
     options.groups.initial_rebalance_delay = std::chrono::milliseconds(command.group_initial_delay_ms);
     options.metrics = &process.telemetry().metrics();
-    co_await warn_of_foreign_data(command.data, {"cluster_id"});
+    co_await refuse_foreign_data(command.data, {"cluster_id"});
     std::unique_ptr<kafka::Server> server = co_await kafka::Server::open(std::move(options));
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&] { return server->run(); });

@@ -176,12 +176,13 @@ class Options(Standalone):
         self.assertIn("is in use by process", dev.output())
         self.assertNotIn("--ports", dev.output())
 
-    def test_a_store_warns_when_it_starts_empty_among_the_data_of_another(self) -> None:
+    def test_a_store_does_not_start_empty_among_the_data_of_another(self) -> None:
         for first, second in (("etcd", "kafka"), ("kafka", "etcd")):
-            for name, warns in ((first, False), (first, False), (second, True)):
-                server = self.server(name, "--data", "of-" + first)
-                self.assertEqual(server.stop(), 0)
-                self.assertEqual("holds other data" in server.output(), warns, server.output())
+            for _ in range(2):
+                self.assertEqual(self.server(first, "--data", "of-" + first).stop(), 0)
+            refused = self.start(binary("skerry"), second, "--data", "of-" + first, "--listen", "127.0.0.1:0")
+            self.assertNotEqual(refused.wait(), 0)
+            self.assertIn("holds other data", refused.output())
 
     def test_scale_refuses_a_negative_number_in_plain_words(self) -> None:
         program = self.start(binary("skerry"), "ctl", "scale", "shop", "-1")
