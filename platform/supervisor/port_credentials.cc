@@ -31,17 +31,19 @@ Result<std::string> wanted_service_token(const DevSettings& settings) {
   return hex_encode(auth::internal::random_bytes());
 }
 
-void warn_of_open_servers(DevSettings& settings) {
-  ProjectFile& project = settings.project;
-  if (!project.platform.etcd && embedded_registry_login(settings).empty()) {
-    project.warnings.emplace_back(
-        "the embedded registry asks for no login, because services would also send that to the etcd in "
-        "platform.registry; set SKERRY_ETCD_USER to a login for both");
+Result<> check_no_open_server(const DevSettings& settings) {
+  const PlatformEntry& platform = settings.project.platform;
+  if (!platform.etcd && embedded_registry_login(settings).empty()) {
+    return fail(Error::invalid_argument(
+        "the embedded registry would ask for no login, because services would also send that to the etcd in "
+        "platform.registry; set SKERRY_ETCD_USER to a login for both"));
   }
-  if (!project.platform.kafka && embedded_broker_password(settings).empty()) {
-    project.warnings.emplace_back(
-        "the embedded broker asks for no login, because a Kafka property sets security.protocol; remove that property");
+  if (!platform.kafka && embedded_broker_password(settings).empty()) {
+    return fail(Error::invalid_argument(
+        "the embedded broker would ask for no login, because a Kafka property sets security.protocol; remove that "
+        "property"));
   }
+  return {};
 }
 
 bool names_an_etcd(std::string_view registry) {
@@ -90,7 +92,7 @@ Result<DevSettings> with_service_token(Result<DevSettings> settings, const std::
   if (!wanted) return fail(std::move(wanted));
   settings->options.service_token = running.value_or(*wanted);
   if (!settings->options.service_token.empty()) {
-    warn_of_open_servers(*settings);
+    if (Result<> closed = check_no_open_server(*settings); !closed) return fail(std::move(closed));
   } else if (settings->options.is_production && variable_in(settings->inherited, kServiceTokenVariable) != "none") {
     settings->project.warnings.emplace_back(
         "every user of this machine can change this system through its loopback ports; to require credentials, "

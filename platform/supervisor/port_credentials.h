@@ -11,8 +11,8 @@
 
 namespace skerry::platform {
 
-/// Sets `options.service_token`, and adds a warning for what stays open. Stores nothing. In an upgrade, `running` is
-/// the token that the services have, or empty if they have none. Blocks.
+/// Sets `options.service_token`, and refuses settings that leave an embedded server open despite it. Stores nothing.
+/// In an upgrade, `running` is the token that the services have, or empty if they have none. Blocks.
 Result<DevSettings> with_service_token(Result<DevSettings> settings, const std::optional<std::string>& running);
 
 /// The "NAME:PASSWORD" that the embedded registry asks for. Empty if it is open or not used.

@@ -43,7 +43,7 @@ TEST(PortCredentials, an_upgrade_does_not_lock_out_services_that_have_none) {
 TEST(PortCredentials, other_servers_do_not_get_the_token) {
   const Environment external = environment_with("", "platform: {etcd: 'http://e:1', kafka: 'k:1', otlp: 'http://o:1'}");
   const Environment own = environment_with("SKERRY_KAFKA: 'k:9092', OTEL_EXPORTER_OTLP_ENDPOINT: 'http://o:4317'",
-                                           "platform: {registry: 'http://e:1'}");
+                                           "platform: {etcd: 'http://e:1'}");
   for (const char* name : {"SKERRY_ETCD_USER", "SKERRY_KAFKA_PROPERTIES", "OTEL_EXPORTER_OTLP_HEADERS",
                            "OTEL_EXPORTER_OTLP_TRACES_HEADERS"}) {
     EXPECT_FALSE(external.contains(name) || own.contains(name)) << name;
@@ -61,9 +61,21 @@ TEST(PortCredentials, explicit_settings_stay) {
   EXPECT_FALSE(own["SKERRY_KAFKA_PROPERTIES"].contains("sasl.password"));
   EXPECT_EQ(own["OTEL_EXPORTER_OTLP_LOGS_HEADERS"], "a=b,authorization=Bearer%20T");
   EXPECT_EQ(embedded_registry_login(production_settings("services: []", {{"SKERRY_ETCD_USER", "a:b"}})), "a:b");
-  EXPECT_EQ(embedded_broker_password(
-                production_settings("services: []", {{"SKERRY_KAFKA_PROPERTIES", "security.protocol=PLAINTEXT"}})),
-            "");
+}
+
+TEST(PortCredentials, an_embedded_server_is_open_only_if_the_token_is_turned_off) {
+  const auto start = [](const char* project, const Environment& inherited) {
+    DevOptions options;
+    options.project_file = "/nonexistent/skerry.yaml";
+    options.is_production = true;
+    return with_service_token(combine_settings(parse_project_file(project), options, inherited), std::nullopt);
+  };
+  const char* const beside_etcd = "platform: {registry: 'http://e:1'}";
+  EXPECT_TRUE(start(beside_etcd, {}).error().message().contains("embedded registry would ask for no login"));
+  EXPECT_TRUE(start(beside_etcd, {{"SKERRY_ETCD_USER", "a:b"}}));
+  EXPECT_TRUE(start(beside_etcd, {{"SKERRY_SERVICE_TOKEN", "none"}}));
+  const Result<DevSettings> plain = start("services: []", {{"SKERRY_KAFKA_PROPERTIES", "security.protocol=PLAINTEXT"}});
+  EXPECT_TRUE(plain.error().message().contains("embedded broker would ask for no login"));
 }
 
 }  // namespace
