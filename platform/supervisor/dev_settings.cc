@@ -226,6 +226,11 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   // All instances and releases of a service share its directory.
   set_default("SKERRY_DATA", (settings.data / "services" / service.stored_name()).string());
   set_default("SKERRY_DATA_NAME", service.data_name);
+  if (service.command.empty())
+    set_default("SKERRY_NAME_FILE", (settings.data / "names" / service.stored_name()).string());
+  // No service gets a changed number before `skerry confirm`.
+  if (service.command.empty() || service.slots > 0)
+    set_default("SKERRY_CONFIRMED_SLOTS", std::to_string(std::max(service.slots, 1U)));
   set_default("SKERRY_ETCD", endpoints.etcd);
   set_default("SKERRY_REGISTRY", endpoints.registry.value_or(""));
   // With a read-only registry, the supervisor would otherwise never learn the instance's admin address.

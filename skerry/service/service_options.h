@@ -45,6 +45,8 @@
 //   SKERRY_DRAIN_TIMEOUT    15s: how long the requests in flight may take after the drain delay; at most 60m
 //   SKERRY_INTERNAL_HOSTS   hosts with a dot, addresses and *.DOMAIN patterns that belong to your own system
 //   SKERRY_REGISTER_AS      the name in the registry, if it is not the service's
+//   SKERRY_NAME_FILE        records the name of the service's data; a start under another name fails
+//   SKERRY_CONFIRMED_SLOTS  lets the number of slots change to this one
 //   SKERRY_EXPOSE_WAITING_EVENTS   lets an admin port that is not on loopback show and change waiting events
 //
 // SKERRY_SERVICE_CONFIG holds the configuration's file layer as a JSON object, which `skerry dev` takes from

@@ -293,6 +293,16 @@ class Renaming(WithData):
         self.assertEqual(set(column("consumer", "skerry_inbox")), {"first"})
         self.assertFalse((self.data / "services/listener").exists())
 
+    def test_a_program_that_changes_its_name_does_not_start(self):
+        # The variable stands in for a program that was built with that name.
+        moody = {"name": "moody", "program": "e2e-moody"}
+        self.save(WEB, moody | {"env": {"SKERRY_DATA_NAME": "first"}})
+        self.run_once()
+        self.save(WEB, moody)
+        self.launch()
+        self.dev.process.wait_for("stored its data as first, and would not find it as moody")
+        self.assertFalse((self.data / "services/moody/moody.db").exists())
+
     def test_a_renamed_service_keeps_its_file_and_handles_no_event_again(self):
         def column(name, table):
             with contextlib.closing(sqlite3.connect(self.data / "services/first/first.db", timeout=30)) as database:

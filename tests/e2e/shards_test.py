@@ -109,6 +109,15 @@ class Leases(Standalone):
             self.assertEqual(refused.wait(), 2)
             self.assertIn(message, refused.output())
 
+    def test_another_number_of_slots_needs_a_confirmation(self):
+        self.assertEqual(self.launch(SHARD_KEYS="true").stop(), 0)
+        two = {"SHARD_KEYS": "true", "SKERRY_SLOT": "0", "SKERRY_SLOTS": "2"}
+        refused = self.start(binary("e2e-shard"), SKERRY_ETCD=self.registry, **two)
+        self.assertNotEqual(refused.wait(), 0)
+        self.assertIn("the number of slots changes from 1 to 2", refused.output())
+        self.assertEqual(self.launch(SKERRY_CONFIRMED_SLOTS="2", **two).stop(), 0)
+        self.launch(**two)
+
     def test_no_instance_serves_from_a_temporary_directory(self):
         refused = self.start(binary("e2e-shard"), "--etcd", self.registry, "--own-describe", "--describe")
         self.assertEqual(refused.wait(), 2)
@@ -161,7 +170,6 @@ class Slots(Project):
         self.dev.process.wait_for("the number of slots of shard changes from 3 to 2")
         subprocess.run([binary("skerry"), "confirm", "--data", self.dev.data], capture_output=True, check=True)
         wait_until("two are left", lambda: set(self.dev.request("GET", "/shard/count/all").json) == {"0", "1"})
-        self.dev.process.wait_for("the number of slots has changed")
 
     def test_a_slot_that_does_not_answer_leaves_a_partial_result(self):
         self.launch(slots=2)

@@ -16,6 +16,7 @@ Result<> OwnSlot::read(const ReadEnvironment& environment, const std::filesystem
   const std::string index = environment("SKERRY_SLOT").value_or("");
   const std::string count = environment("SKERRY_SLOTS").value_or("");
   given_ = discovery::SlotNumber::parse(index, count);
+  confirmed_count_ = environment("SKERRY_CONFIRMED_SLOTS").value_or("");
   directory_ = environment("SKERRY_SLOT_DATA").value_or("");
   if (directory_.empty()) directory_ = data / fmt::format("slot-{}", given_ ? given_->index : 0);
   if (given_ || (index.empty() && count.empty())) return {};
@@ -47,18 +48,21 @@ Result<> OwnSlot::lock() {
       directory_.string()));
 }
 
-void OwnSlot::note_count() const {
-  if (!lock_) return;
+Result<> OwnSlot::check_count() const {
+  if (!lock_) return {};
   const std::uint32_t count = given_.value_or(discovery::SlotNumber()).count;
   const std::string file = (directory_ / "").parent_path().string() + ".count";
   std::uint32_t before = 0;
   std::ifstream(file) >> before;
-  if (before == count) return;
-  if (before != 0)
-    log::warning(
-        "the number of slots has changed, so some keys have another slot than their data; move or rebuild that",
-        {{"before", before}, {"slots", count}});
+  if (before == count) return {};
+  if (before != 0 && confirmed_count_ != std::to_string(count)) {
+    return fail(Error::failed_precondition(
+        "the number of slots changes from {0} to {1}, so some keys would have another slot than their data; move or "
+        "rebuild that, and set SKERRY_CONFIRMED_SLOTS={1}",
+        before, count));
+  }
   if (!(std::ofstream(file) << count).flush()) log::warning("cannot record the number of slots", {{"file", file}});
+  return {};
 }
 
 Result<> OwnSlot::check_call(const http::Headers& headers) const {

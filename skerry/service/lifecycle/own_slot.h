@@ -23,8 +23,9 @@ class OwnSlot {
   /// because the program may open it before run().
   Result<> use(bool will_serve);
 
-  /// Warns if the directory was last used with another number of slots. Call it during the start.
-  void note_count() const;
+  /// Fails if the directory was last used with another number of slots, unless SKERRY_CONFIRMED_SLOTS has the new one.
+  /// Call it during the start.
+  Result<> check_count() const;
 
   bool is_used() const;
   /// Fails if the caller of Service::shards means another slot, as it may while their number changes.
@@ -37,6 +38,7 @@ class OwnSlot {
   Result<> lock();
 
   std::optional<discovery::SlotNumber> given_;
+  std::string confirmed_count_;
   std::filesystem::path directory_;
   mutable std::mutex mutex_;
   bool is_used_ = false;

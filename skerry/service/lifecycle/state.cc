@@ -6,6 +6,7 @@
 #include <cstring>
 #include <ranges>
 
+#include "skerry/async/blocking.h"
 #include "skerry/async/crash_report.h"
 #include "skerry/async/go.h"
 #include "skerry/async/internal/freed_memory.h"
@@ -51,6 +52,7 @@
 #include "skerry/service/lifecycle/guest_log.h"
 #include "skerry/service/lifecycle/host_tls_client.h"
 #include "skerry/service/lifecycle/late_start.h"
+#include "skerry/service/lifecycle/recorded_name.h"
 #include "skerry/service/lifecycle/request_counts.h"
 #include "skerry/service/lifecycle/start_report.h"
 #include "skerry/telemetry/internal/process_logger.h"
@@ -810,6 +812,8 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
     admin_.prepare_for_start(*telemetry_, compute_.load_time + start_allowance_);
     co_await listen_as_admin();
   }
+  if (const std::string file = variable("SKERRY_NAME_FILE").value_or(""); !file.empty())
+    co_await blocking([&] { return check_recorded_name(file, data_name_); });
   if (configuration_ != nullptr) {
     co_await runtime_settings_.follow(*configuration_, data_name_, telemetry_->logger(), database_.get(),
                                       database_options_);
@@ -817,7 +821,7 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   co_await load_configs();
   co_await open_database();
   co_await run_start_hooks();
-  slot_.note_count();
+  co_await slot_.check_count();
   if (signals_ != nullptr) signals_->reclaim();
   if (!reads_file_config_ && options_.file_config.value_or("{}") != "{}") {
     log::warning("the project file has a config section for this service, which has not called config()");
