@@ -48,15 +48,21 @@ bool is_literal_secret(std::string_view name, std::string_view written) {
   static const RE2 secret_name(
       R"((?i)(password|passwd|passphrase|secret|token|credentials|authorization|password_hash|skerry_secret_keys|)"
       R"((api|access|secret|private|signing|hmac|routing)[_.-]?key)$)");
+  // In a variable, but not in a key such as `partition_key`.
+  static const RE2 secret_variable(R"((.*_)?(PASS|PWD?|SALT|PEPPER|DSN|WEBHOOK(_URL)?)|.*_KEYS?)");
+  // A private key, a JWT, a Slack webhook, and the tokens of AWS, GitHub, GitLab, Google, Slack and Stripe.
+  static const RE2 secret_form(R"(PRIVATE KEY-----|\beyJ[\w-]+\.eyJ[\w-]+\.|hooks\.slack\.com/services/\w|)"
+                               R"(\b(AKIA|gh[opsu]_|github_pat_|glpat-|AIza|xox[abp]-|[rs]k_live_|whsec_)[\w-]{16})");
   static const RE2 no_secret(R"((?i)|true|false|none|file:.*|/.*)");
   static const RE2 inner_secret(
       R"((?i)://[^/@:\s]*:[^/@\s$][^/@\s]*@|(password|secret|token|api[_-]?key|authorization)=[^$&;,\s])");
   std::string text(written);
   for (auto found = find_reference(text); found; found = find_reference(text, found->begin + 1))
     text.replace(found->begin, found->end - found->begin, "$");
-  if (RE2::PartialMatch(text, inner_secret)) return true;
+  if (RE2::PartialMatch(text, inner_secret) || RE2::PartialMatch(text, secret_form)) return true;
   if (name == "SKERRY_ETCD_USER") return RE2::PartialMatch(text, "^[^$]*:[^$]") && !text.starts_with("file:");
-  return RE2::PartialMatch(std::string(name), secret_name) && !find_reference(written) &&
+  const std::string key(name);
+  return (RE2::PartialMatch(key, secret_name) || RE2::FullMatch(key, secret_variable)) && !find_reference(written) &&
          !RE2::FullMatch(text, no_secret);
 }
 
