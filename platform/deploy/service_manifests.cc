@@ -98,6 +98,7 @@ void set_command(Plan& plan, const ServiceEntry& service, Pod& pod) {
                            : verbatim_word(service.command[i]));
   }
   pod.add(from_pattern("{command: $0}", words));
+  if (!service.sidecar) pod.set("HOST", plan.kubernetes.ipv6 ? "::" : "0.0.0.0");
   // Knative and the sidecar set the variable themselves.
   if (!plan.is_knative(service) && !service.sidecar) pod.set("PORT", std::to_string(port_of(service)));
 }

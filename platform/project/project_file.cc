@@ -141,7 +141,6 @@ void share_data_names(const std::vector<SettingValue>& entries, std::vector<Serv
 void read_services(const SettingValue& root, const boost::json::value& typed, bool for_pods, ProjectFile& project) {
   const SettingValue defaults = root["service_defaults"];
   ReadingRules rules = root.rules();
-  rules.needs_values = true;
   rules.defaults = &defaults;
   const SettingValue list = root["services"].with(std::move(rules));
   if (list.is_set() && !list.is_list()) list.refuse("expected a list such as [{name: order, program: shop-order}]");
@@ -180,7 +179,7 @@ ProjectFile read_for_manifests(const SettingValue& root, const boost::json::valu
   collector::TelemetrySettings telemetry;
   if (otlp.text().empty()) read_setting(deferred["telemetry"], telemetry);
   // This machine's paths mean nothing in a pod, so relative ones stay relative.
-  const SettingValue unplaced = root.with({.references = References::kExpanded});
+  const SettingValue unplaced = root.with({.references = References::kExpanded, .needs_values = true});
   ProjectFile project;
   project.mtls = read_mtls_settings(unplaced);
   read_setting(unplaced["platform"]["broker"], project.broker);
@@ -215,7 +214,10 @@ ProjectFile read_sections(const SettingValue& root, const boost::json::value& ty
     gateway::check_section(section);
     if (section.is_sound()) project.gateway = section.with(References::kVerbatim).json();
   }
-  if (use == ProjectUse::kGateway) return project;
+  if (use == ProjectUse::kGateway) {
+    project.triggers = read_trigger_targets(root["triggers"]);
+    return project;
+  }
   if (is_whole) read_services(root, typed, false, project);
   read_setting(root["telemetry"], project.telemetry);
   project.telemetry.alerts.services = collector::read_monitored_services(root["services"]);
@@ -247,7 +249,8 @@ Result<ExaminedProject> examine(const ProjectSource& source, const std::filesyst
   if (!typed) return fail(typed.error());
   const Result<SettingsDocument> document = SettingsDocument::from_yaml(text);
   if (!document) return fail(document.error());
-  const SettingValue root = document->root({}, {.folder = folder, .references = References::kExpanded});
+  const SettingValue root =
+      document->root({}, {.folder = folder, .references = References::kExpanded, .needs_values = true});
   ProjectFile project = read_sections(root, *typed, use, source.variables);
   if (use == ProjectUse::kEverything || use == ProjectUse::kManifests)
     object_to_unused_project_keys(root, !project.platform.otlp.value_or("").empty());

@@ -130,7 +130,7 @@ services:
   ASSERT_TRUE(project) << project.error().to_string();
   using Words = std::vector<std::string>;
   const ServiceEntry& web = project->services[0];
-  EXPECT_EQ(web.command, (Words{"/bin/sh", "-c", "node app.js --port ${PORT}"}));
+  EXPECT_EQ(web.command, (Words{"/bin/sh", "-uc", "node app.js --port ${PORT}"}));
   EXPECT_EQ(web.depends_on, Words{"risk"});
   EXPECT_EQ(web.scale->policy().concurrency, 50U);
   EXPECT_EQ(web.scale->policy().idle_timeout, std::chrono::milliseconds(1500));
@@ -376,6 +376,16 @@ TEST(ProjectFile, a_word_of_a_command_keeps_only_its_port_and_what_is_escaped) {
   const ProjectFile project =
       parse_project_file("services: [{name: a, command: [a, '${PORT}:${NO_SUCH_NAME:-b}:${PORT}', '$${c}']}]").value();
   EXPECT_EQ(project.services[0].command, (std::vector<std::string>{"a", "${PORT}:b:${PORT}", "${c}"}));
+}
+
+TEST(ProjectFile, refuses_a_key_without_a_value_in_every_section) {
+  for (const char* text :
+       {"platform: {database: }", "platform: {kafka: }", "platform: {broker: {max_topics: }}",
+        "telemetry: {metrics: {retention: }}", "backup: {directory: b, keep: }", "kubernetes: {gateway_instances: }"}) {
+    const Result<ProjectFile> project = parse_project_file(text);
+    ASSERT_FALSE(project) << text;
+    EXPECT_TRUE(project.error().message().contains("has no value")) << project.error().message();
+  }
 }
 
 }  // namespace

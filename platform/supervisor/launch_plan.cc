@@ -68,7 +68,7 @@ void plan_command(const ServiceEntry& service, InstanceOptions& instance) {
 }
 
 bool is_shell_command(const std::vector<std::string>& command) {
-  return command.size() == 3 && command[0] == "/bin/sh" && command[1] == "-c";
+  return command.size() == 3 && command[0] == "/bin/sh" && (command[1] == "-c" || command[1] == "-uc");
 }
 
 std::string quoted_for_shell(std::string_view word) {

@@ -312,7 +312,7 @@ class Check(unittest.TestCase):
                  "services[1].port: a has the same port"),
                 ("services: [{name: a, command: a, port: 80}, {name: b, command: b, sidecar: {api_port: 80}}]", 0,
                  "services[1].sidecar.api_port: a has the same port"),
-                ("telemetry:\n  metrics:\n    quota: 1e9\n    retention:\n", 0, "retention: the key has no value"),
+                ("telemetry:\n  metrics:\n    quota: 1e9\n    retention:\n", 2, "retention: the key has no value"),
                 (policy.replace("@", "path_prefix: '/${UNSET}'"), 2, "UNSET is not set"),
                 ("gateway: {routes: [{path: /a, redirect: /b?c=d}]}", 2, "a value with ?, which needs quotes"),
                 ("x-a: {path: '/u/{id}'}\nx-b:\n   c: 1\n  d: 2", 2, "end of map not found\n"),

@@ -134,6 +134,13 @@ class SafeDefaults(Project):
             self.assertEqual(self.dev.request("POST", f"/{name}/orders", "other").status, 204)
         self.assertNotIn("got forged", self.dev.output())
 
+    def test_an_unset_variable_stops_a_shell_command(self):
+        line = "echo started with $NO_SUCH_NAME; exec sleep 600"
+        self.save(app("web"), {"name": "worker", "command": line, "health_check": "none"})
+        self.start("run", "--output", "text")
+        self.dev.process.wait_for("NO_SUCH_NAME: (parameter not set|unbound variable)")
+        self.assertNotRegex(self.dev.output(), "worker-1 +started with")
+
     def test_production_outlasts_a_failure_of_all_services(self):
         crash = self.flag("web.crash")
         self.save(app("web"))

@@ -81,6 +81,10 @@ std::vector<std::string> BrokerEntry::flags() const {
 }
 
 void PlatformEntry::declare(Fields& fields) {
+  for (const char* key : {"etcd", "kafka", "database", "redis", "amqp", "otlp"}) {
+    if (const SettingValue url = fields.lookup(key); url.is_written() && !url.is_set())
+      url.refuse("the key has no value; give it one or remove it");
+  }
   etcd = read_addresses(fields.custom<TextList>("etcd", "The URLs of etcd, instead of the embedded registry."));
   const SettingValue brokers = fields.custom<TextList, KafkaKeys>("kafka", "Kafka, instead of the embedded broker.");
   KafkaKeys keys;

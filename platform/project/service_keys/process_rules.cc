@@ -30,13 +30,15 @@ Result<RestartRule> RestartRule::parse(std::string_view text) {
 }
 
 void ResourceLimits::declare(Fields& fields) {
-  fields.add("memory", memory,
-             "The memory of an instance, which is killed if it needs more; 0 is no limit. Its child processes and its "
-             "sidecar count too. Needs `--cgroups`, and limits swap only if the kernel accounts for that.");
+  fields.add(
+      "memory", memory,
+      "The memory of an instance, which is killed if it needs more; 0 is no limit. Its child processes and its "
+      "sidecar count too. Outside Kubernetes, it needs `--cgroups`. Swap counts only if the kernel accounts for it.");
   if (memory.value != 0 && memory.value < kMinMemoryLimitBytes)
     fields.refuse("memory", "expected at least 4MiB, with a unit");
   fields.add("cpus", cpus,
-             "The processor time of an instance, in cores, such as 0.5; 0 is no limit. Needs `--cgroups`.");
+             "The processor time of an instance, in cores, such as 0.5; 0 is no limit. Outside Kubernetes, it needs "
+             "`--cgroups`.");
   if (cpus != 0 && (cpus < kMinCpuLimit || cpus > kMaxCpuLimit)) {
     fields.refuse("cpus", fmt::format("expected {} to {} cores", kMinCpuLimit, kMaxCpuLimit));
   }

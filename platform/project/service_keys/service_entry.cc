@@ -36,14 +36,14 @@ void add_verbatim(Fields& fields, std::string_view key, T& out, std::string_view
   if (value.is_written()) read_setting(value.with(References::kVerbatim), out);
 }
 
-/// Expands nothing.
+/// Expands nothing. With -u, an unset variable ends the shell.
 TextList read_command(const SettingValue& command) {
   if (!command.is_written()) return {};
   TextList words;
   for (const SettingValue& value : command.with(References::kVerbatim).one_or_more()) {
     std::string& word = words.emplace_back();
     value.read(word);
-    if (!command.is_list()) return word.empty() ? TextList() : TextList{"/bin/sh", "-c", word};
+    if (!command.is_list()) return word.empty() ? TextList() : TextList{"/bin/sh", "-uc", word};
     if (word == "$PORT") word = kPortReference;
   }
   return words;
