@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "platform/deploy/manifests.h"
+#include "platform/deploy/secret_references.h"
 #include "platform/deploy/stop_times.h"
 
 namespace skerry::platform::deploy {
@@ -187,9 +188,39 @@ void adapt_tcp_route(Plan& plan, json::value& route) {
   }
 }
 
+json::value triggers_section(const Plan& plan) {
+  json::value triggers = plan.at("/triggers");
+  for (std::size_t i = 0; i < plan.triggers.size(); ++i) {
+    const events::internal::Trigger& trigger = plan.triggers[i];
+    const auto service = std::ranges::find(plan.project.services, trigger.service, &ServiceEntry::name);
+    if (service == plan.project.services.end() || plan.registers(*service)) continue;
+    json::object& written = triggers.get_array()[i].get_object();
+    written.erase("service");
+    written.erase("path");
+    written["url"] = "http://" + plan.host_of(service->name) + trigger.url.target();
+  }
+  return triggers;
+}
+
+// The gateway closes these paths to clients. It gets no reference in a URL, which may be another's secret.
+json::value trigger_targets(const Plan& plan) {
+  if (plan.triggers.empty()) return {};
+  const json::value triggers = triggers_section(plan);
+  json::array targets;
+  for (const json::value& trigger : triggers.get_array()) {
+    json::object target;
+    for (const char* key : {"service", "path", "url"}) {
+      if (const json::value* value = trigger.get_object().if_contains(key)) target[key] = *value;
+    }
+    if (!target.contains("url") || !find_reference(json_text(target))) targets.push_back(std::move(target));
+  }
+  return targets;
+}
+
 void add_gateway(Plan& plan) {
   Pod pod(plan, kGatewayName, plan.image_of("skerry"));
-  const std::string file = pod.mount_project(from_pattern("{gateway: $0}", gateway_section(plan)));
+  const std::string file =
+      pod.mount_project(from_pattern("{gateway: $0, triggers: $1}", gateway_section(plan), trigger_targets(plan)));
   pod.set_shared();
   if (!plan.at("/gateway/registry_config").is_null()) {
     const std::string centre = plan.text_at("/platform/config");
@@ -217,18 +248,8 @@ void add_gateway(Plan& plan) {
 }
 
 void add_triggers(Plan& plan) {
-  json::value triggers = plan.at("/triggers");
-  for (std::size_t i = 0; i < plan.triggers.size(); ++i) {
-    const events::internal::Trigger& trigger = plan.triggers[i];
-    const auto service = std::ranges::find(plan.project.services, trigger.service, &ServiceEntry::name);
-    if (service == plan.project.services.end() || plan.registers(*service)) continue;
-    json::object& written = triggers.get_array()[i].get_object();
-    written.erase("service");
-    written.erase("path");
-    written["url"] = "http://" + plan.host_of(service->name) + trigger.url.target();
-  }
   Pod pod(plan, kTriggersName, plan.image_of("skerry"));
-  const std::string file = pod.mount_project(from_pattern("{triggers: $0}", triggers));
+  const std::string file = pod.mount_project(from_pattern("{triggers: $0}", triggers_section(plan)));
   pod.set_shared();
   pod.set_registry();
   pod.set_collector();

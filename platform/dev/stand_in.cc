@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "platform/dev/platform_options.h"
+#include "platform/project/triggers.h"
 #include "platform/supervisor/launch_plan.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
@@ -31,7 +32,7 @@ Task<> stand_in_until(Platform* platform, Terminal* terminal, Event* stop) {
 Task<> serve_as_stand_in(DevSettings settings, Handover handover, std::shared_ptr<Terminal> terminal,
                          PlatformTelemetry* own_telemetry, Event* stop) {
   PlatformOptions options = platform_options_of(settings, terminal, own_telemetry, &handover);
-  gateway::SupervisedServices supervised;
+  gateway::SupervisedServices supervised{.delivery_paths = delivery_paths_of(settings.project.triggers)};
   for (const ServiceEntry& service : settings.project.services) {
     if (speaks_http1(service)) supervised.http1.insert(service.name);
   }

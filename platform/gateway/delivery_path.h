@@ -4,11 +4,16 @@
 // reach that path, in any spelling that some web framework takes for it.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "skerry/http/message.h"
+#include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
+
+/// Stands for the name of a service where events go to a URL.
+inline std::string delivery_origin(const http::Uri& url) { return url.scheme + "://" + url.authority(); }
 
 /// Ignores case, escapes, repeated and final slashes, dot segments and path parameters.
 bool is_same_delivery_path(std::string_view one, std::string_view other);

@@ -98,13 +98,15 @@ class RequestGate : public std::enable_shared_from_this<RequestGate> {
   TimePoint changed_at_;
 };
 
-/// What a supervisor in the same process knows about its services. Put it into GatewayOptions::settings.
+/// What a supervisor in the same process, or the project file, says about the services. Put it into
+/// GatewayOptions::settings.
 struct SupervisedServices {
   /// By the name of the service.
   std::map<std::string, std::shared_ptr<RequestGate>> gates = {};
   /// These are called over HTTP/1.1, unless a route names its protocol.
   std::set<std::string> http1 = {};
-  /// Where triggers post events, by service. Only a route that names such a path takes clients there.
+  /// Where triggers post events, by service or delivery_origin(). Only a route that names such a path takes clients
+  /// there.
   std::multimap<std::string, std::string> delivery_paths = {};
 };
 

@@ -45,7 +45,7 @@ struct ProjectFile {
   std::vector<std::string> warnings = {};
   /// May hold secrets.
   skerry::platform::collector::TelemetrySettings telemetry = {};
-  /// May hold secrets.
+  /// May hold secrets. For kGateway, they have only their targets.
   std::vector<events::internal::Trigger> triggers = {};
   /// The file with its overlays: `source.text`.
   std::string text = {};

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,12 @@ SettingValue declare_subscriptions(Fields& fields, std::string_view key, std::st
 
 /// Blocks while it reads descriptor sets.
 std::vector<events::internal::Trigger> read_triggers(const SettingValue& list);
+
+/// Reads only `service`, `path` and `url`, and skips a `url` whose variables are not set here.
+std::vector<events::internal::Trigger> read_trigger_targets(const SettingValue& list);
+
+/// The paths that a gateway must close to clients: SupervisedServices::delivery_paths.
+std::multimap<std::string, std::string> delivery_paths_of(const std::vector<events::internal::Trigger>& triggers);
 
 /// Like read_triggers, for entries without `name`, `service` and `url`. The caller sets the host and the port.
 std::vector<events::internal::Trigger> read_subscriptions(const SettingValue& list, const std::string& group);

@@ -10,6 +10,7 @@
 #include "platform/gateway/key_folder.h"
 #include "platform/gateway/listener_flags.h"
 #include "platform/gateway/live_gateway.h"
+#include "platform/gateway/request_gate.h"
 #include "platform/gateway/settings.h"
 #include "platform/hosting/drain_timeout.h"
 #include "platform/hosting/gateway_events.h"
@@ -17,6 +18,7 @@
 #include "platform/hosting/registry_access.h"
 #include "platform/hosting/server_process.h"
 #include "platform/project/project_file.h"
+#include "platform/project/triggers.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
@@ -82,6 +84,7 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, ProjectFile project) {
   LoadedGateway loaded;
   gateway::LiveGatewayOptions options{.file = command.project_file, .section = std::move(project.gateway)};
   options.base.settings = command.settings;
+  options.base.settings.set(gateway::SupervisedServices{.delivery_paths = delivery_paths_of(project.triggers)});
   if (command.registry.empty()) command.registry = project.platform.registry.value_or("");
   options.zone = command.zone;
   if (!command.registry_cache.empty()) {

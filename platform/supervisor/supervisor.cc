@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "platform/hosting/service_login.h"
+#include "platform/project/triggers.h"
 #include "platform/supervisor/host_mode.h"
 #include "platform/supervisor/listing.h"
 #include "platform/supervisor/port_credentials.h"
@@ -102,10 +103,7 @@ gateway::SupervisedServices Supervisor::gateway_settings() const {
     supervised.gates.emplace(service->entry().name, service->gate());
     if (service->is_http1()) supervised.http1.insert(service->entry().name);
   }
-  const std::shared_ptr<const DevSettings> applied = settings();
-  for (const events::internal::Trigger& trigger : applied->project.triggers) {
-    if (!trigger.service.empty()) supervised.delivery_paths.emplace(trigger.service, trigger.url.path);
-  }
+  supervised.delivery_paths = delivery_paths_of(settings()->project.triggers);
   return supervised;
 }
 

@@ -309,6 +309,18 @@ class SeparateProcesses(Standalone):
         self.assertEqual(refused.status, 503)
         self.assertIn("--kafka", refused.error["message"])
 
+    def test_a_gateway_alone_keeps_clients_from_the_path_of_a_trigger(self) -> None:
+        endpoint = self.enterContext(Endpoint())
+        project = self.folder / "skerry.yaml"
+        project.write_text(json.dumps({
+            "gateway": {"routes": [{"path_prefix": "/", "url": endpoint.url}]},
+            "triggers": [{"name": "notes", "topic": "notes", "url": endpoint.url + "/events",
+                          "headers": {"x-token": "${NO_SUCH_NAME}"}}]}))
+        gateway = self.server("gateway", str(project))
+        self.assertEqual(running.request(gateway.url, "POST", "/events", "forged").status, 404)
+        self.assertLess(running.request(gateway.url, "POST", "/orders", "other").status, 300)
+        self.assertEqual([one.path for one in endpoint.deliveries], ["/orders"])
+
     def test_the_users_of_a_broker_may_have_names_that_are_not_property_keys(self) -> None:
         names, users = ["orders@example.com", "svc:order", "zoë,1"], self.folder / "users"
         users.write_text("\ufeff" + "".join(f"{name} = s=cret\r\n" for name in names))

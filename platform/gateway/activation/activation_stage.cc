@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The stage for a supervised service: it holds each request at the service's RequestGate until an
-// instance has room. The route's deadline starts after that. It also keeps clients away from the paths at which the
-// service receives events.
+// instance has room. The route's deadline starts after that. It also keeps clients away from the paths at which any
+// upstream receives events.
 #include <memory>
 #include <string>
 #include <utility>
@@ -26,6 +26,7 @@ class ActivationStage final : public Stage {
       if (may_pass_for_event(context->request, path))
         co_await http::http_error(404, "no route for {} {}", context->request.method, context->request.path());
     }
+    if (gate_ == nullptr) co_return co_await next(context);
     std::shared_ptr<const void> ticket = co_await gate_->enter();
     http::Response response = co_await next(context);
     const bool is_stream = response.upgrade || response.ends_with_server;
@@ -34,6 +35,7 @@ class ActivationStage final : public Stage {
   }
 
  private:
+  /// Null without a supervisor.
   const std::shared_ptr<RequestGate> gate_;
   const std::vector<std::string> closed_paths_;
 };
@@ -41,15 +43,18 @@ class ActivationStage final : public Stage {
 Result<StagePtr> make_activation_stage(Setup& setup, const Route& route) {
   const auto& gates = setup.settings<SupervisedServices>().gates;
   const auto found = gates.find(route.service);
-  if (found == gates.end()) return nullptr;
+  std::shared_ptr<RequestGate> gate = found == gates.end() ? nullptr : found->second;
+  const Result<http::Uri> url = http::Uri::parse(route.url);
+  const std::string upstream = url ? delivery_origin(*url) : route.service;
   std::vector<std::string> closed_paths;
-  for (const auto& [service, path] : setup.settings<SupervisedServices>().delivery_paths) {
+  for (const auto& [receiver, path] : setup.settings<SupervisedServices>().delivery_paths) {
     // The prefix / names no path in particular.
     const bool is_named =
         route.path_prefix != "/" && !route.pattern().empty() && is_same_delivery_path(route.pattern(), path);
-    if (service == route.service && !is_named) closed_paths.push_back(path);
+    if (receiver == upstream && !is_named) closed_paths.push_back(path);
   }
-  return std::make_shared<ActivationStage>(found->second, std::move(closed_paths));
+  if (gate == nullptr && closed_paths.empty()) return nullptr;
+  return std::make_shared<ActivationStage>(std::move(gate), std::move(closed_paths));
 }
 
 }  // namespace

@@ -104,7 +104,8 @@ std::span<const Feature> upstream_features() {
       // Reuse a response.
       labelled(cache_feature(), {"cache", "may answer with a stored response"}),
       // Wait for a service that is scaled on demand.
-      labelled(activation_feature(), {"activation", "starts the service if it sleeps"}),
+      labelled(activation_feature(),
+               {"activation", "closes the paths of triggers, and starts the service if it sleeps"}),
       // Translate the request.
       labelled(grpc_web_feature(), {"grpc_web"}),
       labelled(transcoding_feature(), {"json_to_grpc", "converts JSON, so the upstream gets a gRPC call instead"}),

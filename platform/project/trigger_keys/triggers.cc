@@ -6,8 +6,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/gateway/delivery_path.h"
 #include "platform/project/service_entry.h"
 #include "platform/settings/fields.h"
+#include "platform/settings/objection.h"
+#include "skerry/config/internal/references.h"
 #include "skerry/config/internal/small_file.h"
 
 namespace skerry::platform {
@@ -110,7 +113,7 @@ struct TriggerKeys {
     fields.add("name", name, "A trigger's unique name. A subscription has no `name`, `service` or `url`.");
     fields.add("service", trigger.service, "The service that gets the events.");
     fields.add("path", path,
-               "The path at that service. Defaults to `/`. The gateway of `skerry run` and `skerry dev` lets clients "
+               "The path at that service. Defaults to `/`. The gateway lets clients "
                "post there only by a route that names this path.");
     fields.add("url", url, "Instead of `service` and `path`: any HTTP endpoint.");
     fields.add("headers", headers, "Further headers of each request.");
@@ -169,6 +172,29 @@ SettingValue declare_subscriptions(Fields& fields, std::string_view key, std::st
 }
 
 std::vector<Trigger> read_triggers(const SettingValue& list) { return read_subscriptions(list, ""); }
+
+std::vector<Trigger> read_trigger_targets(const SettingValue& list) {
+  std::vector<Trigger> targets;
+  for (const SettingValue& entry : entries_of(list)) {
+    Trigger target;
+    target.service = member_of(entry, "service").text();
+    const std::string written = member_of(entry, "url").with(References::kVerbatim).text();
+    Result<http::Uri> url = http::Uri::parse(
+        target.service.empty() ? config::internal::expand_references(written, list.rules().folder).value_or("")
+                               : "http://service" + member_of(entry, "path").text());
+    if (!url) continue;
+    target.url = *std::move(url);
+    targets.push_back(std::move(target));
+  }
+  return targets;
+}
+
+std::multimap<std::string, std::string> delivery_paths_of(const std::vector<Trigger>& triggers) {
+  std::multimap<std::string, std::string> paths;
+  for (const Trigger& trigger : triggers)
+    paths.emplace(trigger.service.empty() ? gateway::delivery_origin(trigger.url) : trigger.service, trigger.url.path);
+  return paths;
+}
 
 std::vector<Trigger> read_subscriptions(const SettingValue& list, const std::string& group) {
   const std::vector<SettingValue> entries = list.with(&ReadingRules::needs_values, true).elements();

@@ -82,6 +82,18 @@ services: [{name: a, program: x, scale: {max: 2}}, {name: b, program: x, scale: 
         self.assertEqual(re.findall(r"Knative refuses (?:the concurrency of )?(.) unless you raise its (\w+)",
                                     deployed.done.stderr), [("a", "max"), ("b", "container")])
 
+    def test_the_gateway_knows_the_paths_of_triggers_but_not_their_secrets(self):
+        deployed = self.deploy("""
+services: [{name: a, program: x}, {name: b, command: x}]
+triggers: [{name: a, topic: t, service: a, path: /in, headers: {x-key: '${KEY}'}}, {name: b, topic: t, service: b}]""")
+        to_program, to_command = deployed.project("skerry-gateway")["triggers"]
+        self.assertEqual(to_program, {"service": "a", "path": "/in"})
+        self.assertRegex(to_command["url"], r"^http://b\b")
+
+    def test_a_command_learns_where_to_listen(self):
+        deployed = self.deploy("services: [{name: a, command: 'x ${HOST}:$PORT'}]")
+        self.assertEqual(deployed.environment("Deployment", "a")["HOST"], "0.0.0.0")
+
     def test_a_word_of_a_command_may_have_the_port_and_a_secret(self):
         deployed = self.deploy("services: [{name: a, command: [x, '${PORT}/${TOKEN}/$${PORT}']}]")
         self.assertEqual(deployed.container("Deployment", "a")["command"], ["x", "8080/$(SECRET_TOKEN)/$${PORT}"])
