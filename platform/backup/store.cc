@@ -77,6 +77,13 @@ bool is_among(const Store& store, const StoreMap& stores) {
          });
 }
 
+// Whether the role is the database of a service that `others` lack. A release has the folder of its service.
+bool is_service_missing_in(const std::string& role, const StoreMap& own, const StoreMap& others) {
+  if (!role.starts_with(kDatabaseRole) || others.contains(role)) return false;
+  const auto folder = own.find(kFolderRole + role.substr(std::string_view(kDatabaseRole).size()));
+  return folder == own.end() || !is_among(folder->second, others);
+}
+
 struct StoreSurvey {
   const DevSettings& settings;
   StoreMap known;
@@ -235,7 +242,7 @@ std::vector<std::string> find_renamings(const DevSettings& settings, const Store
   const std::vector<ServiceEntry>& services = settings.project.services;
   std::vector<std::string> renamings;
   for (const auto& [role, database] : known) {
-    if (!role.starts_with(kDatabaseRole) || database.is_unused) continue;
+    if (!role.starts_with(kDatabaseRole) || (database.is_unused && !database.awaits_successor)) continue;
     const std::string left = role.substr(std::string_view(kDatabaseRole).size());
     if (std::ranges::count(services, left, name_in_roles) > 0) continue;
     const auto folder = known.find(kFolderRole + left);
@@ -263,15 +270,21 @@ std::vector<std::string> find_renamings(const DevSettings& settings, const Store
 
 void carry_over(const Path& data, const StoreMap& known, StoreMap& found) {
   const std::size_t limit = found.size() + kMaxUnusedStores;
+  const bool has_newcomer =
+      std::ranges::any_of(found, [&](const auto& one) { return is_service_missing_in(one.first, found, known); });
   for (const auto& [role, before] : known) {
+    const bool awaits_successor =
+        !has_newcomer && (before.is_unused ? before.awaits_successor : is_service_missing_in(role, known, found));
     if (const auto same = found.find(role); same != found.end()) {
       Store& store = same->second;
       if (store.id.empty() && is_same_server(before, store)) store.id = before.id;
       const bool leaves_copy = before.is_local() && before.name != store.name && has_data(data / before.name);
       if (before.stale_copy != store.name) store.stale_copy = before.stale_copy;
       if (leaves_copy) store.stale_copy = before.name;
-    } else if (before.holds_data && found.size() < limit && !is_among(before, found)) {
-      found.emplace(role, before).first->second.is_unused = true;
+    } else if ((before.holds_data || awaits_successor) && found.size() < limit && !is_among(before, found)) {
+      Store& kept = found[role] = before;
+      kept.is_unused = true;
+      kept.awaits_successor = awaits_successor;
     }
   }
 }

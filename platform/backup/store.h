@@ -31,13 +31,15 @@ struct Store {
   bool is_unused = false;
   /// The previous path, if a copy stayed there. That has the same id, but is out of date.
   std::string stale_copy = {};
+  /// For an unused database: no service has joined since, so the next one may be the same under another name.
+  bool awaits_successor = false;
 
   bool is_local() const { return engine.empty(); }
   /// "services/todo/todo.db", "PostgreSQL at db-1/shop"
   std::string text() const;
   bool operator==(const Store&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Store, (), (engine, name, hosts, id, holds_data, is_unused, stale_copy))
+BOOST_DESCRIBE_STRUCT(Store, (), (engine, name, hosts, id, holds_data, is_unused, stale_copy, awaits_successor))
 
 /// By role, such as "the broker" or "the database of todo".
 using StoreMap = std::map<std::string, Store>;
@@ -66,8 +68,8 @@ struct StoreChange {
 
 /// The changes that leave data behind. Blocks.
 std::vector<StoreChange> compare_stores(const Path& data, const StoreMap& known, const StoreMap& found);
-/// A sentence for each service that leaves the project while another one joins it, if the newcomer may be the same
-/// service under a name that finds none of its data.
+/// A sentence for each service that leaves the project while or before the next one joins it, if the newcomer may be
+/// the same service under a name that finds none of its data.
 std::vector<std::string> find_renamings(const DevSettings& settings, const StoreMap& known);
 /// Adds to `found` what must not be forgotten of `known`, once the changes are accepted. Blocks.
 void carry_over(const Path& data, const StoreMap& known, StoreMap& found);

@@ -65,6 +65,26 @@ TEST(Store, a_program_that_replaces_another_may_be_a_renaming_unless_it_keeps_th
   EXPECT_TRUE(find_renamings(settings, known).empty());
 }
 
+TEST(Store, the_next_program_after_a_removal_may_be_a_renaming) {
+  const auto after = [](const StoreMap& known, StoreMap found) {
+    carry_over("/nonexistent", known, found);
+    return found;
+  };
+  const auto stores_named = [](const std::string& name) {
+    return StoreMap{{kDatabaseRole + name, {.name = "services/" + name + "/data.db"}},
+                    {kFolderRole + name, {.name = "services/" + name}}};
+  };
+  DevSettings settings;
+  settings.options.is_production = true;
+  ServiceEntry& service = settings.project.services.emplace_back();
+  service.name = service.program = "books";
+  const StoreMap removed = after(after(stores_named("ledger"), {}), {});
+  EXPECT_EQ(find_renamings(settings, removed).size(), 1U);
+  EXPECT_FALSE(after(removed, stores_named("mail")).contains("the database of ledger"));
+  service.data_name = "ledger";
+  EXPECT_TRUE(find_renamings(settings, removed).empty());
+}
+
 TEST(Store, is_not_missing_while_no_descriptor_is_free) {
   const disk::TemporaryDirectory data;
   std::filesystem::create_directory(data.path() / "etcd");
