@@ -80,23 +80,6 @@ skerry_find_library(libcrypt-dev crypt)
 # Under the name re2, the result would mislead the package file of grpc++.
 skerry_find_module(libre2-dev regex re2)
 
-# Names and lines for code addresses: libbacktrace, or its copy in GCC's runtime. The installed package has chosen.
-if(NOT DEFINED skerry_backtrace_library)
-  set(skerry_backtrace_library "")
-  foreach(skerry_name stdc++exp backtrace)
-    find_library(SKERRY_${skerry_name}_LIBRARY ${skerry_name} HINTS ${CMAKE_CXX_IMPLICIT_LINK_DIRECTORIES})
-    if(SKERRY_${skerry_name}_LIBRARY)
-      file(STRINGS ${SKERRY_${skerry_name}_LIBRARY} skerry_symbol REGEX backtrace_pcinfo LIMIT_COUNT 1)
-      if(skerry_symbol)
-        set(skerry_backtrace_library ${skerry_name})
-      endif()
-    endif()
-  endforeach()
-endif()
-if(skerry_backtrace_library)
-  skerry_find_library(g++ ${skerry_backtrace_library} HINTS ${CMAKE_CXX_IMPLICIT_LINK_DIRECTORIES})
-endif()
-
 if(simdjson_FOUND AND simdjson_VERSION VERSION_LESS 3)
   set(skerry_problem " Skerry needs simdjson 3, and this is ${simdjson_VERSION}; ./dev --toolchain conda brings it")
   return()

@@ -33,7 +33,6 @@ def stage_kit(prefix: Path, build: Path, packages: list[str]) -> None:
                 copy(path, kit / f"packages/{match[1]}-config-version.cmake")
                 (kit / f"packages/{match[1]}-config.cmake").write_text("# See ../dependencies.cmake.\n", "utf-8")
     shutil.copy(ROOT / "packaging/kit/gtest-config.cmake", kit / "packages")
-    shutil.copy(run("clang++-19", "-print-file-name=libbacktrace.a").strip(), kit / "lib")
     shutil.copy(build / "libskerry_old_glibc.a", kit / "lib")
     (kit / "bin").mkdir()
     run("objcopy", "--strip-all", build / "bin/kit-protoc", kit / "bin/protoc")

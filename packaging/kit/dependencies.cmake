@@ -18,7 +18,7 @@ target_link_libraries(skerry_kit INTERFACE ${CMAKE_CURRENT_LIST_DIR}/lib/libsker
 set(skerry_header_only Boost::boost Boost::headers CLI11::CLI11)
 foreach(skerry_name ${skerry_header_only} Boost::container Boost::json OpenSSL::Crypto OpenSSL::SSL PkgConfig::brotli
     PkgConfig::lz4 PkgConfig::rdkafka Snappy::snappy PkgConfig::zstd ZLIB::ZLIB fmt::fmt prometheus-cpp::core
-    protobuf::libprotobuf simdjson::simdjson skerry_backtrace skerry_crypt skerry_re2 skerry_sqlite yaml-cpp)
+    protobuf::libprotobuf simdjson::simdjson skerry_crypt skerry_re2 skerry_sqlite yaml-cpp)
   if(TARGET ${skerry_name})
     get_target_property(skerry_headers ${skerry_name} INTERFACE_INCLUDE_DIRECTORIES)
     if(skerry_headers AND NOT EXISTS "${skerry_headers}/../lib/libskerry_old_glibc.a")
@@ -32,7 +32,6 @@ foreach(skerry_name ${skerry_header_only} Boost::container Boost::json OpenSSL::
   endif()
   target_link_libraries(${skerry_name} INTERFACE skerry_kit)
 endforeach()
-set_target_properties(skerry_backtrace PROPERTIES IMPORTED_LOCATION ${CMAKE_CURRENT_LIST_DIR}/lib/libbacktrace.a)
 target_include_directories(Boost::headers INTERFACE ${CMAKE_CURRENT_LIST_DIR}/include)
 target_link_libraries(Boost::json INTERFACE Boost::container)
 target_link_libraries(OpenSSL::SSL INTERFACE OpenSSL::Crypto)

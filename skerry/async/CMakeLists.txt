@@ -34,13 +34,6 @@ skerry_library(async
         catching_test.cc long_steps_test.cc internal/processors_test.cc other_handlers_test.cc
         symbols/source_places_test.cc
   TEST_DEPS skerry::disk)
-if(skerry_backtrace_library)
-  target_link_libraries(skerry_async PRIVATE skerry_${skerry_backtrace_library})
-  string(REPLACE stdc++exp __glibcxx_backtrace prefix ${skerry_backtrace_library})
-  target_compile_definitions(skerry_async PRIVATE SKERRY_BACKTRACE_PREFIX="${prefix}_")
-else()
-  message(WARNING " Crash reports will show addresses instead of names; for names, install libbacktrace")
-endif()
 # Code that includes the headers must use the same frame allocator as the library.
 if(SKERRY_SANITIZE)
   target_compile_definitions(skerry_async PUBLIC SKERRY_SANITIZED=1)

@@ -2,22 +2,22 @@
 #include "skerry/async/diagnostics/code_place.h"
 
 #include <fmt/format.h>
+#include <sys/mman.h>
 #include <ucontext.h>
 #include <unwind.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <cstring>
 #include <map>
 #include <mutex>
 #include <unordered_map>
 #include <utility>
+#include <cstdlib>
+#include <memory_resource>
 
-#include "skerry/async/diagnostics/libbacktrace.h"
 #include "skerry/async/diagnostics/signal_writer.h"
 #include "skerry/async/internal/module_places.h"
-#include "skerry/async/internal/symbol_name.h"
 
 namespace skerry::internal {
 namespace {
@@ -25,46 +25,34 @@ namespace {
 // Maximum number of cached locations; others are looked up each time.
 constexpr std::size_t kMaxKnownPlaces = 10'000;
 
-// The library's lookup result, stored without heap allocation.
-struct Found {
-  std::array<char, kMaxSymbolName> name_buffer;
-  std::string_view function;
-  std::array<char, kMaxSymbolName> file_buffer;
-  std::string_view file;
-  int line = 0;
+// Whole pages from the kernel, because a crash may have damaged or locked the heap.
+class MappedMemory final : public std::pmr::memory_resource {
+  void* do_allocate(std::size_t bytes, std::size_t) override {
+    void* pages = ::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (pages == MAP_FAILED) std::abort();
+    return pages;
+  }
+  void do_deallocate(void* pages, std::size_t bytes, std::size_t) override { ::munmap(pages, bytes); }
+  bool do_is_equal(const memory_resource& other) const noexcept override { return this == &other; }
 };
 
-void ignore_error(void*, const char*, int) {}
+// Thousands of tasks wait at the same few places, which are looked up once.
+class CrashPlaces {
+ public:
+  CrashPlaces() { find_code_modules(); }
 
-libbacktrace::State* symbols() {
-  static libbacktrace::State* const state = libbacktrace::create_state(nullptr, 1, ignore_error, nullptr);
-  return state;
-}
+  const SourcePlace& at(const CodeModule& module, std::uintptr_t address) {
+    if (const auto found = known_.find(address); found != known_.end()) return found->second;
+    const std::uint64_t offset = address - module.bias;
+    auto places = find_module_places(module, {&offset, 1}, &pool_);
+    return known_.emplace(address, std::move(places.front().back())).first->second;
+  }
 
-void take_symbol(void* data, std::uintptr_t, const char* symbol, std::uintptr_t, std::uintptr_t) {
-  auto& found = *static_cast<Found*>(data);
-  if (symbol != nullptr) found.function = readable_symbol(symbol, found.name_buffer);
-}
-
-// Called for each function that was inlined at the address, and last for the one that the symbol names.
-int take_line(void* data, std::uintptr_t, const char* file, int line, const char*) {
-  auto& found = *static_cast<Found*>(data);
-  if (file == nullptr) return 0;
-  std::string_view path(file);
-  // Paths in the source tree are relative to the build directory.
-  if (const std::size_t up = path.rfind("../"); up != std::string_view::npos) path.remove_prefix(up + 3);
-  const std::size_t size = std::min(path.size(), found.file_buffer.size());
-  std::memcpy(found.file_buffer.data(), path.data(), size);
-  found.file = {found.file_buffer.data(), size};
-  found.line = line;
-  return 0;
-}
-
-void find(const void* code, Found& found) {
-  const auto address = reinterpret_cast<std::uintptr_t>(code);
-  libbacktrace::syminfo(symbols(), address, take_symbol, ignore_error, &found);
-  libbacktrace::pcinfo(symbols(), address, take_line, ignore_error, &found);
-}
+ private:
+  MappedMemory pages_;
+  std::pmr::unsynchronized_pool_resource pool_{&pages_};
+  std::pmr::map<std::uintptr_t, SourcePlace> known_{&pool_};
+};
 
 // Returns null if unknown, in which case the stack trace includes the handler's own frames.
 const void* interrupted_code(const void* context) {
@@ -101,7 +89,7 @@ using PlacesByCode = std::unordered_map<const void*, CodePlace>;
 
 // `codes` is sorted.
 void add_places_in(const CodeModule* module, std::span<const void* const> codes, PlacesByCode& places) {
-  ModulePlaces read;
+  std::pmr::vector<SourcePlaces> read(std::pmr::new_delete_resource());
   if (module != nullptr) {
     std::vector<std::uint64_t> addresses;
     for (const void* code : codes) addresses.push_back(reinterpret_cast<std::uintptr_t>(code) - module->bias);
@@ -109,14 +97,9 @@ void add_places_in(const CodeModule* module, std::span<const void* const> codes,
   }
   for (std::size_t i = 0; i < codes.size(); ++i) {
     CodePlace& place = places[codes[i]];
-    // The library's index is worth its memory only for the program's own code.
-    if (read.has_unread_lines && *module->path == '\0') {
-      Found found;
-      find(codes[i], found);
-      place = {std::string(found.function), std::string(found.file), found.line};
-    } else if (i < read.places.size()) {
-      SourcePlace& outermost = read.places[i].back();
-      place = {std::move(outermost.function), std::move(outermost.file), static_cast<int>(outermost.line)};
+    if (module != nullptr) {
+      const SourcePlace& outermost = read[i].back();
+      place = {std::string(outermost.function), std::string(outermost.file), static_cast<int>(outermost.line)};
     }
     if (place.function.empty()) place.function = fmt::format("{}", codes[i]);
   }
@@ -166,12 +149,21 @@ std::size_t capture_interrupted_stack(const void* context, std::span<const void*
 }
 
 void write_code_place(SignalWriter& out, const void* code) noexcept {
-  Found found;
-  find(code, found);
+  // Never destroyed, because registering a destructor may allocate.
+  alignas(CrashPlaces) static std::array<std::byte, sizeof(CrashPlaces)> storage;
+  static CrashPlaces& places = *new (storage.data()) CrashPlaces;
+  const auto address = reinterpret_cast<std::uintptr_t>(code);
+  const CodeModule* module = code_module_at(address);
+  if (module == nullptr) return out.write_address(code);
+  const SourcePlace& found = places.at(*module, address);
+  out.write(found.function);
   if (found.function.empty()) {
     out.write_address(code);
-  } else {
-    out.write(found.function);
+    out.write(" (");
+    out.write(module->path);
+    out.write("+0x");
+    out.write_number(address - module->bias, 16);
+    out.write(")");
   }
   if (found.file.empty()) return;
   out.write(" at ");

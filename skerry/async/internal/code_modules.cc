@@ -15,6 +15,8 @@ namespace {
 // Only grows, and an entry never changes once it is counted.
 constinit std::array<CodeModule, kMaxCodeModules> code_modules;
 constinit std::atomic<std::size_t> code_module_count{0};
+constinit std::array<char, 256 * kMaxCodeModules> code_module_paths{};
+constinit std::size_t code_module_path_bytes = 0;
 
 int add_code_module(dl_phdr_info* object, std::size_t, void*) {
   CodeModule module{.start = UINTPTR_MAX, .bias = object->dlpi_addr};
@@ -35,7 +37,10 @@ int add_code_module(dl_phdr_info* object, std::size_t, void*) {
   if (known != nullptr && known->unwind_index == module.unwind_index && known->fingerprint == module.fingerprint) {
     return 0;
   }
-  if (const char* path = *object->dlpi_name != '\0' ? ::strdup(object->dlpi_name) : nullptr) module.path = path;
+  const std::size_t size = std::strlen(object->dlpi_name) + 1;
+  if (size > code_module_paths.size() - code_module_path_bytes) return 0;
+  module.path = static_cast<char*>(std::memcpy(&code_module_paths[code_module_path_bytes], object->dlpi_name, size));
+  code_module_path_bytes += size;
   code_modules[count] = module;
   code_module_count.store(count + 1);
   return 0;

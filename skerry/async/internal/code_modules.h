@@ -27,7 +27,8 @@ struct CodeModule {
   const char* path = "";
 };
 
-/// Adds the libraries that were loaded since the last call. Thread-safe, but not safe in a signal handler.
+/// Adds the libraries that were loaded since the last call. Thread-safe. It takes the loader's lock, but does not
+/// allocate.
 void find_code_modules();
 
 /// Returns null for an address in no known module. The module may have been unloaded. Safe in a signal handler.

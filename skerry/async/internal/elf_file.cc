@@ -9,7 +9,7 @@
 
 namespace skerry::internal {
 
-ElfFile::ElfFile(std::string_view bytes) {
+ElfFile::ElfFile(std::string_view bytes, std::pmr::memory_resource* memory) : sections_(memory) {
   const auto head = ByteReader(bytes).read<Elf64_Ehdr>();
   if (!bytes.starts_with(ELFMAG) || head.e_ident[EI_CLASS] != ELFCLASS64) return;
   machine_ = head.e_machine;
@@ -38,17 +38,13 @@ ElfFile::ElfFile(std::string_view bytes) {
   }
 }
 
-bool ElfFile::has(std::string_view section_name) const {
-  return std::ranges::find(sections_, section_name, &Section::name) != sections_.end();
-}
-
 std::string_view ElfFile::section(std::string_view name) const {
   const auto found = std::ranges::find(sections_, name, &Section::name);
   return found != sections_.end() ? found->bytes : std::string_view();
 }
 
-std::vector<std::string_view> ElfFile::symbols_at(std::span<const std::uint64_t> addresses) const {
-  std::vector<std::string_view> found(addresses.size());
+std::pmr::vector<std::string_view> ElfFile::symbols_at(std::span<const std::uint64_t> addresses) const {
+  std::pmr::vector<std::string_view> found(addresses.size(), memory());
   const bool is_stripped = section(".symtab").empty();
   const std::string_view names = section(is_stripped ? ".dynstr" : ".strtab");
   for (ByteReader in(section(is_stripped ? ".dynsym" : ".symtab")); !in.empty();) {

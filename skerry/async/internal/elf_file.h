@@ -8,13 +8,17 @@
 #include <span>
 #include <string_view>
 #include <vector>
+#include <memory_resource>
 
 namespace skerry::internal {
 
 class ElfFile {
  public:
-  /// `bytes` must outlive this object and the views that it returns.
-  explicit ElfFile(std::string_view bytes);
+  /// `bytes` must outlive this object and the views that it returns. Whatever reads its symbols and debug
+  /// information allocates only from `memory`.
+  explicit ElfFile(std::string_view bytes, std::pmr::memory_resource* memory = std::pmr::new_delete_resource());
+
+  std::pmr::memory_resource* memory() const { return sections_.get_allocator().resource(); }
 
   /// The header's e_machine, such as EM_X86_64. Zero unless the bytes start with the header of a 64-bit file.
   std::uint16_t machine() const { return machine_; }
@@ -23,11 +27,10 @@ class ElfFile {
   /// The path of the dynamic loader. A static program has none.
   std::optional<std::string_view> loader() const { return loader_; }
 
-  bool has(std::string_view section_name) const;
   /// Empty if the section is missing or compressed.
   std::string_view section(std::string_view name) const;
   /// Returns the mangled name of the function at each of the sorted addresses, or an empty one.
-  std::vector<std::string_view> symbols_at(std::span<const std::uint64_t> addresses) const;
+  std::pmr::vector<std::string_view> symbols_at(std::span<const std::uint64_t> addresses) const;
 
   struct Variable {
     std::string_view name;
@@ -42,7 +45,7 @@ class ElfFile {
     std::string_view name;
     std::string_view bytes;
   };
-  std::vector<Section> sections_;
+  std::pmr::vector<Section> sections_;
   std::uint16_t machine_ = 0;
   bool is_whole_ = false;
   std::optional<std::string_view> loader_;

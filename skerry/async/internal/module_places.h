@@ -1,33 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Finds the functions and lines of addresses in the program or one of its libraries, for reports and profiles. It reads
-// the file once for all addresses, and leaves nothing of it in memory.
+// the file once for all addresses, and leaves nothing of it in memory. It does not look for debug information that is
+// compressed or in another file.
 #pragma once
 
 #include <cstdint>
 #include <span>
 #include <string>
 #include <vector>
+#include <memory_resource>
 
 #include "skerry/async/internal/code_modules.h"
 
 namespace skerry::internal {
 
 struct SourcePlace {
-  std::string function;
-  std::string file;
+  std::pmr::string function;
+  std::pmr::string file;
   std::int64_t line = 0;
 };
 
-struct ModulePlaces {
-  /// For each address, the functions that were inlined there, innermost first, and then the one that holds them. Empty
-  /// if the file is missing, or no longer the one that was loaded.
-  std::vector<std::vector<SourcePlace>> places;
-  /// The debug information is compressed or in another file, where this reader does not look.
-  bool has_unread_lines = false;
-};
+/// The functions that were inlined at an address, innermost first, and then the one that holds them.
+using SourcePlaces = std::pmr::vector<SourcePlace>;
 
-/// The addresses are sorted, and without the module's bias.
-ModulePlaces find_module_places(const CodeModule& module, std::span<const std::uint64_t> addresses);
+/// Returns the places of each address; what the file does not tell stays empty. The addresses are sorted, and without
+/// the module's bias. Takes no lock and allocates only from `memory`, so a signal handler may call it.
+std::pmr::vector<SourcePlaces> find_module_places(const CodeModule& module, std::span<const std::uint64_t> addresses,
+                                                  std::pmr::memory_resource* memory = std::pmr::new_delete_resource());
 
 }  // namespace skerry::internal

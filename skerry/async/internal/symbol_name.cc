@@ -200,11 +200,12 @@ class SymbolReader {
 }  // namespace
 
 std::string_view readable_symbol(std::string_view symbol, std::span<char, kMaxSymbolName> buffer) {
-  // The parts that a coroutine was split into are called .resume, .destroy and so on.
-  symbol = symbol.substr(0, symbol.find('.'));
-  if (!symbol.starts_with("_Z")) return symbol;
-  SymbolReader reader(symbol.substr(2), buffer);
-  return reader.read_name() ? reader.written() : symbol;
+  if (symbol.starts_with("_Z")) {
+    SymbolReader reader(symbol.substr(2), buffer);
+    if (reader.read_name()) return reader.written();
+  }
+  // The parts that a function was split into are called .cold, .resume, .actor and so on.
+  return symbol.substr(0, symbol.find('.'));
 }
 
 }  // namespace skerry::internal

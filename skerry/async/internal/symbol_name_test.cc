@@ -34,6 +34,10 @@ TEST(SymbolName, prints_closures_as_lambda) {
 TEST(SymbolName, strips_coroutine_suffixes) {
   EXPECT_EQ(readable("_ZN4shop9load_userEi.resume"), "shop::load_user");
   EXPECT_EQ(readable("_ZN4shop12_GLOBAL__N_14loadEi.destroy"), "shop::(anonymous namespace)::load");
+  EXPECT_EQ(readable("_ZN2ns5outerEPNS_20_ZN2ns5outerEi.FrameE.actor"), "ns::outer");
+  EXPECT_EQ(readable("_ZZN2ns5outerEiENUlvE_clEPZNS_5outerEiENS0_33_ZZN2ns5outerEiENKUlvE_clEv.FrameE.actor"),
+            "ns::outer::lambda");
+  EXPECT_EQ(readable("main.cold"), "main");
 }
 
 TEST(SymbolName, handles_constructors_destructors_and_operators) {

@@ -76,7 +76,8 @@ bool is_address_index(std::uint64_t form) {
 }  // namespace
 
 DwarfSections::DwarfSections(const ElfFile& file)
-    : info(file.section(".debug_info")),
+    : memory(file.memory()),
+      info(file.section(".debug_info")),
       abbreviations(file.section(".debug_abbrev")),
       lines(file.section(".debug_line")),
       strings(file.section(".debug_str")),
@@ -106,12 +107,13 @@ DwarfUnit::DwarfUnit(const DwarfSections& sections, std::uint64_t offset)
 void DwarfUnit::read_abbreviations(ByteReader in) {
   for (std::uint64_t code = in.uleb(); code != 0 && code <= kMaxAbbreviationCode; code = in.uleb()) {
     if (code >= abbreviations_.size()) abbreviations_.resize(code + 1);
-    Abbreviation& abbreviation = abbreviations_[code] = {.tag = in.uleb(), .has_children = in.byte() != 0};
+    Abbreviation& abbreviation = abbreviations_[code] = {.tag = in.uleb(), .has_children = in.byte() != 0, .first = attributes_.size()};
     for (;;) {
       const std::uint64_t name = in.uleb();
       const std::uint64_t form = in.uleb();
       if (name == 0) break;
-      abbreviation.attributes.push_back({name, form, form == kFormImplicit ? in.sleb() : 0});
+      attributes_.push_back({name, form, form == kFormImplicit ? in.sleb() : 0});
+      ++abbreviation.count;
     }
   }
 }
@@ -151,9 +153,10 @@ DwarfEntry DwarfUnit::read_entry(ByteReader& in) {
   const std::uint64_t code = in.uleb();
   if (code >= abbreviations_.size()) in = ByteReader();
   if (code == 0 || code >= abbreviations_.size()) return entry;
-  entry.tag = abbreviations_[code].tag;
-  entry.has_children = abbreviations_[code].has_children;
-  for (const auto& [name, form, constant] : abbreviations_[code].attributes) {
+  const Abbreviation& abbreviation = abbreviations_[code];
+  entry.tag = abbreviation.tag;
+  entry.has_children = abbreviation.has_children;
+  for (const auto& [name, form, constant] : std::span(attributes_).subspan(abbreviation.first, abbreviation.count)) {
     const DwarfValue value = form == kFormImplicit ? DwarfValue{form, constant} : read_value(in, form);
     if (name == kAtName) entry.name = value;
     if (name == kAtLinkageName) entry.linkage_name = value;

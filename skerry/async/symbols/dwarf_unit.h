@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // DwarfUnit reads the entries of one compilation unit in .debug_info (DWARF 2 to 5, in the 32-bit format), as far as
-// profiles need them: names, address ranges and call sites. It accepts arbitrary bytes.
+// reports and profiles need them: names, address ranges and call sites. It accepts arbitrary bytes.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +19,7 @@ namespace skerry::internal {
 struct DwarfSections {
   explicit DwarfSections(const ElfFile& file);
 
+  std::pmr::memory_resource* memory;
   std::string_view info;
   std::string_view abbreviations;
   std::string_view lines;
@@ -69,15 +70,17 @@ class DwarfUnit {
   void for_each_range(const DwarfEntry& entry, const std::function<void(std::uint64_t, std::uint64_t)>& visit) const;
 
  private:
+  struct AttributeForm {
+    std::uint64_t name;
+    std::uint64_t form;
+    std::uint64_t constant;
+  };
   struct Abbreviation {
-    struct Attribute {
-      std::uint64_t name;
-      std::uint64_t form;
-      std::uint64_t constant;
-    };
     std::uint64_t tag = 0;
     bool has_children = false;
-    std::vector<Attribute> attributes = {};
+    /// Its part of attributes_.
+    std::size_t first = 0;
+    std::size_t count = 0;
   };
 
   void read_abbreviations(ByteReader in);
@@ -90,7 +93,8 @@ class DwarfUnit {
   const std::uint64_t end_;
   std::uint16_t version_ = 0;
   /// By their codes.
-  std::vector<Abbreviation> abbreviations_;
+  std::pmr::vector<Abbreviation> abbreviations_{sections_.memory};
+  std::pmr::vector<AttributeForm> attributes_{sections_.memory};
   std::uint64_t string_offsets_base_ = 0;
   std::uint64_t addresses_base_ = 0;
   std::uint64_t range_lists_base_ = 0;

@@ -39,7 +39,7 @@ struct RowSequence {
 
 }  // namespace
 
-LineProgram::LineProgram(const DwarfSections& sections, const DwarfUnit& unit) {
+LineProgram::LineProgram(const DwarfSections& sections, const DwarfUnit& unit) : folders_(sections.memory), files_(sections.memory) {
   if (unit.root().line_program.form == 0) return;
   ByteReader whole(sections.lines, unit.root().line_program.number);
   whole = ByteReader(whole.take(whole.read<std::uint32_t>()));
@@ -53,8 +53,8 @@ LineProgram::LineProgram(const DwarfSections& sections, const DwarfUnit& unit) {
   operand_counts_ = in.take(in.byte() - 1U);
   if (line_range_ != 0) program_ = whole.rest();
   if (version >= 5) {
-    folders_ = read_paths(in, unit);
-    files_ = read_paths(in, unit);
+    read_paths(in, unit, folders_);
+    read_paths(in, unit, files_);
     return;
   }
   folders_.emplace_back();
@@ -67,14 +67,14 @@ LineProgram::LineProgram(const DwarfSections& sections, const DwarfUnit& unit) {
   }
 }
 
-std::vector<LineProgram::Path> LineProgram::read_paths(ByteReader& in, const DwarfUnit& unit) {
-  std::vector<std::pair<std::uint64_t, std::uint64_t>> columns(in.byte());
+void LineProgram::read_paths(ByteReader& in, const DwarfUnit& unit, std::pmr::vector<Path>& paths) {
+  std::pmr::vector<std::pair<std::uint64_t, std::uint64_t>> columns(in.byte(), paths.get_allocator());
   for (auto& [content, form] : columns) {
     content = in.uleb();
     form = in.uleb();
   }
   const std::uint64_t count = in.uleb();
-  std::vector<Path> paths(std::min<std::uint64_t>(count, in.rest().size()));
+  paths.resize(std::min<std::uint64_t>(count, in.rest().size()));
   for (Path& path : paths) {
     for (const auto& [content, form] : columns) {
       const DwarfValue value = unit.read_value(in, form);
@@ -82,20 +82,18 @@ std::vector<LineProgram::Path> LineProgram::read_paths(ByteReader& in, const Dwa
       if (content == kFolderColumn) path.folder = value.number;
     }
   }
-  return paths;
 }
 
-std::string LineProgram::path_of(std::uint64_t file) const {
-  if (file >= files_.size()) return {};
+std::pmr::string LineProgram::path_of(std::uint64_t file) const {
+  std::pmr::string path(files_.get_allocator());
+  if (file >= files_.size()) return path;
   const auto [name, folder] = files_[file];
-  std::string path(name);
   // Folder 0 is the one in which the compiler ran.
-  if (!name.starts_with('/') && folder != 0 && folder < folders_.size()) {
-    path = std::string(folders_[folder].name) + "/" + path;
-  }
+  if (!name.starts_with('/') && folder != 0 && folder < folders_.size()) path.append(folders_[folder].name) += '/';
+  path += name;
   // Paths in the source tree are relative to the build directory.
-  const std::size_t up = path.rfind("../");
-  return up == std::string::npos ? path : path.substr(up + 3);
+  if (const std::size_t up = path.rfind("../"); up != std::string::npos) path.erase(0, up + 3);
+  return path;
 }
 
 void LineProgram::for_each_row(const std::function<bool(const Row&, std::uint64_t)>& visit) const {

@@ -24,7 +24,7 @@ class LineProgram {
   LineProgram(const DwarfSections& sections, const DwarfUnit& unit);
 
   /// Empty for an unknown number.
-  std::string path_of(std::uint64_t file) const;
+  std::pmr::string path_of(std::uint64_t file) const;
   /// Calls visit(row, end) for each stretch of code, except for what the linker has discarded, until it returns false.
   void for_each_row(const std::function<bool(const Row&, std::uint64_t)>& visit) const;
 
@@ -33,15 +33,15 @@ class LineProgram {
     std::string_view name;
     std::uint64_t folder = 0;
   };
-  static std::vector<Path> read_paths(ByteReader& in, const DwarfUnit& unit);
+  static void read_paths(ByteReader& in, const DwarfUnit& unit, std::pmr::vector<Path>& paths);
 
   std::uint8_t instruction_bytes_ = 1;
   std::int8_t line_base_ = 0;
   std::uint8_t line_range_ = 0;
   /// For each standard opcode, starting at 1.
   std::string_view operand_counts_;
-  std::vector<Path> folders_;
-  std::vector<Path> files_;
+  std::pmr::vector<Path> folders_;
+  std::pmr::vector<Path> files_;
   std::string_view program_;
 };
 

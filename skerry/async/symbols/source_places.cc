@@ -16,21 +16,16 @@ namespace {
 constexpr int kMaxOriginSteps = 4;
 constexpr std::size_t kMaxInlinedCalls = 64;
 
-std::string readable_name(std::string_view symbol) {
-  if (symbol.starts_with("_Znw") || symbol.starts_with("_Zna")) return "operator new";
-  if (symbol.starts_with("_Zdl") || symbol.starts_with("_Zda")) return "operator delete";
-  std::array<char, kMaxSymbolName> buffer{};
-  return std::string(readable_symbol(symbol, buffer));
-}
-
 class PlaceFinder {
  public:
   PlaceFinder(const ElfFile& file, std::span<const std::uint64_t> addresses)
-      : sections_(file), addresses_(addresses), owners_(addresses.size(), kNoOwner) {
-    for (const std::string_view symbol : file.symbols_at(addresses)) places_.push_back({{readable_name(symbol), ""}});
+      : sections_(file), addresses_(addresses), owners_(addresses.size(), kNoOwner, file.memory()) {
+    for (const std::string_view symbol : file.symbols_at(addresses)) {
+      places_.emplace_back().push_back(place_of_symbol(symbol));
+    }
   }
 
-  std::vector<std::vector<SourcePlace>> find(const std::function<void()>& after_unit) && {
+  std::pmr::vector<SourcePlaces> find(const std::function<void()>& after_unit) && {
     for (std::uint64_t at = 0; at < sections_.info.size(); at = DwarfUnit::next_after(sections_, at)) {
       unit_offsets_.push_back(at);
       after_unit();
@@ -45,12 +40,23 @@ class PlaceFinder {
       }
       after_unit();
     }
-    for (std::vector<SourcePlace>& places : places_) std::ranges::reverse(places);
+    for (SourcePlaces& places : places_) std::ranges::reverse(places);
     return std::move(places_);
   }
 
  private:
   static constexpr std::uint64_t kNoOwner = UINT64_MAX;
+
+  SourcePlace place_in(std::string_view function) const {
+    return {std::pmr::string(function, sections_.memory), std::pmr::string(sections_.memory)};
+  }
+
+  SourcePlace place_of_symbol(std::string_view symbol) const {
+    if (symbol.starts_with("_Znw") || symbol.starts_with("_Zna")) return place_in("operator new");
+    if (symbol.starts_with("_Zdl") || symbol.starts_with("_Zda")) return place_in("operator delete");
+    std::array<char, kMaxSymbolName> buffer{};
+    return place_in(readable_symbol(symbol, buffer));
+  }
 
   template <class Visit>
   void for_each_address(std::uint64_t begin, std::uint64_t end, Visit visit) const {
@@ -58,24 +64,29 @@ class PlaceFinder {
     for (; i < addresses_.size() && addresses_[i] < end; ++i) visit(i);
   }
 
+  template <class Visit>
+  void for_each_address_of(const DwarfUnit& unit, const DwarfEntry& entry, Visit visit) const {
+    const auto in_range = [&](std::uint64_t begin, std::uint64_t end) { for_each_address(begin, end, visit); };
+    // A std::function allocates nothing for a reference.
+    unit.for_each_range(entry, std::cref(in_range));
+  }
+
   // Several units may describe the one copy of an inline function that the linker has kept. The first one counts.
   std::size_t claim_addresses(const DwarfUnit& unit, std::uint64_t offset) {
     std::size_t count = 0;
-    unit.for_each_range(unit.root(), [&](std::uint64_t begin, std::uint64_t end) {
-      for_each_address(begin, end, [&](std::size_t i) {
-        if (owners_[i] != kNoOwner) return;
-        owners_[i] = offset;
-        ++count;
-      });
+    for_each_address_of(unit, unit.root(), [&](std::size_t i) {
+      if (owners_[i] != kNoOwner) return;
+      owners_[i] = offset;
+      ++count;
     });
     return count;
   }
 
-  std::string name_of(DwarfUnit* unit, DwarfEntry entry) {
+  SourcePlace place_of_call(DwarfUnit* unit, DwarfEntry entry) {
     for (int i = 0; i < kMaxOriginSteps; ++i) {
-      if (entry.linkage_name.form != 0) return readable_name(unit->text_of(entry.linkage_name));
+      if (entry.linkage_name.form != 0) return place_of_symbol(unit->text_of(entry.linkage_name));
       if (const std::string_view name = unit->text_of(entry.name); !name.empty()) {
-        return std::string(name.starts_with("operator") ? name : name.substr(0, name.find('<', 1)));
+        return place_in(name.starts_with("operator") ? name : name.substr(0, name.find('<', 1)));
       }
       const std::optional<std::uint64_t> target = unit->target_of(entry.origin);
       if (!target) break;
@@ -85,7 +96,7 @@ class PlaceFinder {
       ByteReader in = unit->entries_at(*target);
       entry = unit->read_entry(in);
     }
-    return {};
+    return place_in("");
   }
 
   // Entries come in preorder, so each call lies within the function that was added before it.
@@ -96,21 +107,17 @@ class PlaceFinder {
       const DwarfEntry entry = unit.read_entry(in);
       if (entry.tag != 0 && wanted_function_depth >= depth) wanted_function_depth.reset();
       if (entry.tag == DwarfEntry::kFunction && !wanted_function_depth) {
-        unit.for_each_range(entry, [&](std::uint64_t begin, std::uint64_t end) {
-          for_each_address(begin, end, [&](std::size_t i) {
-            if (owners_[i] != offset || left == 0) return;
-            wanted_function_depth = depth;
-            --left;
-          });
+        for_each_address_of(unit, entry, [&](std::size_t i) {
+          if (owners_[i] != offset || left == 0) return;
+          wanted_function_depth = depth;
+          --left;
         });
       } else if (entry.tag == DwarfEntry::kInlinedCall && wanted_function_depth) {
-        unit.for_each_range(entry, [&](std::uint64_t begin, std::uint64_t end) {
-          for_each_address(begin, end, [&](std::size_t i) {
-            if (owners_[i] != offset || places_[i].size() > kMaxInlinedCalls) return;
-            places_[i].back().file = lines.path_of(entry.call_file.number);
-            places_[i].back().line = static_cast<std::int64_t>(entry.call_line.number);
-            places_[i].push_back({name_of(&unit, entry), ""});
-          });
+        for_each_address_of(unit, entry, [&](std::size_t i) {
+          if (owners_[i] != offset || places_[i].size() > kMaxInlinedCalls) return;
+          places_[i].back().file = lines.path_of(entry.call_file.number);
+          places_[i].back().line = static_cast<std::int64_t>(entry.call_line.number);
+          places_[i].push_back(place_of_call(&unit, entry));
         });
       }
       depth += entry.tag == 0 ? -1 : entry.has_children ? 1 : 0;
@@ -121,7 +128,7 @@ class PlaceFinder {
     // No address lies in this stretch, which spares most rows the search.
     std::uint64_t clear_from = 0;
     std::uint64_t clear_to = 0;
-    lines.for_each_row([&](const LineProgram::Row& row, std::uint64_t end) {
+    const auto add_row = [&](const LineProgram::Row& row, std::uint64_t end) {
       if (row.address >= clear_from && end <= clear_to) return true;
       for_each_address(row.address, end, [&](std::size_t i) {
         if (owners_[i] != offset || left == 0) return;
@@ -133,21 +140,22 @@ class PlaceFinder {
       clear_from = end;
       clear_to = next != addresses_.end() ? *next : UINT64_MAX;
       return left > 0;
-    });
+    };
+    lines.for_each_row(std::cref(add_row));
   }
 
   const DwarfSections sections_;
   const std::span<const std::uint64_t> addresses_;
   /// For each address, the offset of its unit, and its places with the outermost first.
-  std::vector<std::uint64_t> owners_;
-  std::vector<std::vector<SourcePlace>> places_;
-  std::vector<std::uint64_t> unit_offsets_;
-  std::map<std::uint64_t, DwarfUnit> other_units_;
+  std::pmr::vector<std::uint64_t> owners_;
+  std::pmr::vector<SourcePlaces> places_{sections_.memory};
+  std::pmr::vector<std::uint64_t> unit_offsets_{sections_.memory};
+  std::pmr::map<std::uint64_t, DwarfUnit> other_units_{sections_.memory};
 };
 
 }  // namespace
 
-std::vector<std::vector<SourcePlace>> find_source_places(const ElfFile& file, std::span<const std::uint64_t> addresses,
+std::pmr::vector<SourcePlaces> find_source_places(const ElfFile& file, std::span<const std::uint64_t> addresses,
                                                          const std::function<void()>& after_unit) {
   return PlaceFinder(file, addresses).find(after_unit);
 }

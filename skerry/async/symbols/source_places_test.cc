@@ -24,7 +24,11 @@ TEST(SourcePlaces, finds_an_inlined_call_with_both_lines) {
   bytes << std::ifstream("/proc/self/exe").rdbuf();
   find_code_modules();
   const std::array<std::uint64_t, 2> addresses{holding_outer() - code_module_at(holding_outer())->bias, UINT64_MAX / 2};
-  const auto places = find_source_places(ElfFile(bytes.view()), addresses, [] {});
+  // A crash report relies on it that only the given memory is used.
+  std::pmr::unsynchronized_pool_resource memory(std::pmr::new_delete_resource());
+  std::pmr::memory_resource* const usual = std::pmr::set_default_resource(std::pmr::null_memory_resource());
+  const auto places = find_source_places(ElfFile(bytes.view(), &memory), addresses, [] {});
+  std::pmr::set_default_resource(usual);
   ASSERT_EQ(places[0].size(), 2);
   EXPECT_TRUE(places[0][0].function.ends_with("inlined_inner")) << places[0][0].function;
   EXPECT_EQ(places[0][0].line, kInnerLine);

@@ -17,7 +17,7 @@
 namespace skerry::profile {
 namespace {
 
-using PlacesOfAddresses = std::vector<std::vector<internal::SourcePlace>>;
+using PlacesOfAddresses = std::pmr::vector<internal::SourcePlaces>;
 
 // "[libc.so.6]", as perf names such code.
 std::string name_of_unknown(const internal::CodeModule* module) {
@@ -48,7 +48,7 @@ class KnownAddresses {
     for (auto& [module, addresses] : unknown) {
       std::ranges::sort(addresses);
       PlacesOfAddresses places =
-          module != nullptr ? internal::find_module_places(*module, addresses).places : PlacesOfAddresses();
+          module != nullptr ? internal::find_module_places(*module, addresses) : PlacesOfAddresses();
       places.resize(addresses.size(), {internal::SourcePlace()});
       for (std::size_t i = 0; i < addresses.size(); ++i) {
         if (places[i].back().function.empty()) places[i].back().function = name_of_unknown(module);
@@ -67,7 +67,7 @@ class KnownAddresses {
   const Profile& names() const { return names_; }
 
  private:
-  void remember(std::uintptr_t address, const std::vector<internal::SourcePlace>& places) {
+  void remember(std::uintptr_t address, const internal::SourcePlaces& places) {
     for (const internal::SourcePlace& place : places) {
       if (&place != &places.back() && (place.function.empty() || place.file.contains("include/c++/"))) continue;
       frames_[address].push_back(names_.frame_id(place.function, place.file, place.line));
