@@ -48,7 +48,7 @@ std::optional<Contract> contract_of(const std::string& parameter) {
 std::string contract_problem(const Contract& contract,
                              const std::vector<const google::protobuf::FileDescriptor*>& files) {
   google::protobuf::FileDescriptorSet baseline;
-  std::ifstream input(contract.path, std::ios::binary);
+  std::ifstream input(contract.path, std::ios::binary);  // tidy: allow(read) the generator does not link the library
   if (!input) {
     return fmt::format("there is no contract {} yet: build the target {} to create it, then commit the file",
                        contract.path, contract.target);

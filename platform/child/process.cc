@@ -17,7 +17,6 @@
 #include <cstddef>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <mutex>
 #include <set>
 
@@ -27,6 +26,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/old_glibc.h"
+#include "skerry/base/internal/read_file.h"
 
 extern char** environ;
 
@@ -179,8 +179,7 @@ Environment this_environment() {
 }
 
 char kernel_state_of(pid_t pid) {
-  std::string stat;
-  std::getline(std::ifstream(fmt::format("/proc/{}/stat", pid)), stat);
+  const std::string stat = read_status_file(fmt::format("/proc/{}/stat", pid));
   const std::string_view after_name = std::string_view(stat).substr(stat.rfind(')') + 1);
   return after_name.size() > 1 ? after_name[1] : '?';
 }

@@ -9,7 +9,7 @@
 #include "platform/collector/alerts/rules/generated_rules.h"
 #include "platform/collector/alerts/rules/rule_file.h"
 #include "platform/collector/alerts/rules/rule_unit_tests.h"
-#include "skerry/config/internal/small_file.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::collector {
@@ -45,7 +45,7 @@ Result<std::size_t> check_rule_file(const RuleFile& file) {
 }
 
 Result<std::vector<std::string>> run_rule_test_file(const std::string& path) {
-  const Result<std::string> text = config::internal::read_small_file(path, config::kMaxYamlBytes);
+  const Result<std::string> text = read_file(path, config::kMaxYamlBytes);
   if (!text) return fail(text.error());
   auto failures = alerts::run_rule_unit_tests(*text, std::filesystem::path(path).parent_path());
   if (!failures) return fail(std::move(failures).error().annotate(path));

@@ -12,8 +12,8 @@
 #include "platform/hosting/service_login.h"
 #include "skerry/auth/internal/port_guard.h"
 #include "skerry/auth/internal/service_token.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/standard_streams.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/process/options.h"
 #include "skerry/process/tls_files.h"
@@ -148,7 +148,7 @@ Result<DashboardTarget> dashboard_of(const CtlOptions& options, const std::strin
     if (!data) return fail(std::move(data));
     found.data = *std::move(data);
     const std::filesystem::path file = found.data / "dashboard" / kTokenFile;
-    const auto stored = config::internal::read_small_file(file, 2 * auth::internal::kMaxPortTokenBytes);
+    const auto stored = read_file(file, 2 * auth::internal::kMaxPortTokenBytes);
     if (token->empty() && stored) token = auth::internal::parse_port_token(*stored, file.string());
     if (!token) return fail(std::move(token));
   }

@@ -4,7 +4,7 @@ skerry_library(base
        internal/constraints.cc internal/type_mapping.cc internal/value_types.cc internal/error_list.cc rules.cc
        internal/edition.cc internal/mapping_faults.cc internal/time_zone.cc
        internal/decimal.cc internal/decimal_text.cc internal/url.cc time_types.cc
-       internal/clock_jumps.cc
+       internal/clock_jumps.cc internal/read_file.cc
   DEPS fmt::fmt Boost::json
   PRIVATE_DEPS simdjson::simdjson skerry_re2
   TESTS clock_test.cc encoding_test.cc error_test.cc ids_test.cc json_mapping_test.cc json_test.cc json_writer_test.cc
@@ -13,7 +13,7 @@ skerry_library(base
         internal/throttle_test.cc
         model_test.cc rules_test.cc internal/mapping_faults_test.cc internal/time_zone_test.cc
         internal/decimal_test.cc internal/json_tag_test.cc time_types_test.cc
-        internal/clock_jumps_test.cc)
+        internal/clock_jumps_test.cc internal/read_file_test.cc)
 # From this version on, <fmt/core.h> declares fmt::format only on request.
 if(fmt_VERSION VERSION_GREATER_EQUAL 12.2)
   target_compile_definitions(skerry_base PUBLIC FMT_DEPRECATED_HEAVY_CORE)

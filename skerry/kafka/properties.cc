@@ -7,11 +7,11 @@
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <mutex>
 #include <utility>
 
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/kafka/internal/properties_file.h"
@@ -70,7 +70,6 @@ Result<Properties> parse_assignments(std::string_view text, bool (*is_key)(std::
   const Result<std::string> decoded = decode_saved_text(text);
   if (!decoded) return fail(decoded.error());
   text = *decoded;
-  if (text.contains('\0')) return fail(Error::invalid_argument("the text contains NUL bytes: save it as UTF-8"));
   Properties properties;
   for (int number = 1; !text.empty(); ++number) {
     const std::string_view whole_line = text.substr(0, text.find('\n'));
@@ -94,15 +93,13 @@ std::string variable(const PropertySources& sources, const char* name) {
 
 Result<Properties> read_properties(const std::string& path) {
   if (path.empty()) return Properties();
-  std::string text(kMaxPropertiesFileBytes + 1, '\0');
-  std::ifstream file(path, std::ios::binary);
-  file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!file.is_open() || file.bad()) {
-    return fail(Error(Code::kInvalidArgument, system_error(errno, "cannot read the file").message()));
+  const Result<std::string> text = read_file(path, kMaxPropertiesFileBytes);
+  if (text) return parse_properties(*text);
+  if (text.error().code() == Code::kResourceExhausted) {
+    return fail(Error::invalid_argument("the file is larger than {} bytes", kMaxPropertiesFileBytes));
   }
-  if (!file.eof()) return fail(Error::invalid_argument("the file is larger than {} bytes", kMaxPropertiesFileBytes));
-  text.resize(static_cast<std::size_t>(file.gcount()));
-  return parse_properties(text);
+  // The callers name the path.
+  return fail(Error::invalid_argument("cannot read the file{}", text.error().message().substr(path.size())));
 }
 
 Properties credentials_in(Properties properties) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The first line is a cron expression, and the rest a TZif file.
+// The first line is a cron expression, and the rest the name of a time zone.
 #include <cstdint>
 #include <string_view>
 
@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   using namespace skerry::schedule;
   std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const auto cron = internal::Cron::parse(skerry::take_until(bytes, '\n'));
-  const auto zone = internal::TimeZone::parse(bytes);
+  const auto zone = internal::TimeZone::load(bytes);
   if (!cron) return 0;
   for (const DaylightSaving rule : {DaylightSaving::kRunOnce, DaylightSaving::kFollowClock}) {
     const internal::Calendar calendar(*cron, zone.value_or(*internal::TimeZone::load("UTC")), rule);

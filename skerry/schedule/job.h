@@ -67,7 +67,7 @@ enum class DaylightSaving : std::uint8_t {
 
 struct Options {
   /// "UTC", an offset such as "+08:00", or a name in the system's time zone database, such as "Europe/Oslo".
-  /// A name is read at the start from /usr/share/zoneinfo, or from the directory in TZDIR.
+  /// A name is read at the start from tzdata.zi in /usr/share/zoneinfo, or in the directory that TZDIR names.
   std::string zone = "UTC";
   DaylightSaving daylight_saving = DaylightSaving::kRunOnce;
   Overlap overlap = Overlap::kSkip;

@@ -15,6 +15,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/grpc/internal/remote_openapi.h"
@@ -88,7 +89,7 @@ Task<std::string> read_openapi(CallTarget* target) {
   http::Response response = co_await target->send(std::move(request));
   if (response.status != 200) co_return Error::not_found("status {}", response.status);
   std::string text = co_await response.body.read_all(kMaxDocumentBytes);
-  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
+  text = without_bom(text);
   const JsonOptions limits{.bytes_max = kMaxDocumentBytes, .depth_max = kMaxDocumentDepth};
   const boost::json::value document = co_await parse_json_value(text, limits);
   if (!document.is_object() || !document.as_object().contains("paths")) co_return Error::not_found("it has no paths");

@@ -3,7 +3,7 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
-#include "skerry/config/internal/small_file.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/disk/internal/replace_file.h"
 
 namespace skerry::platform::dashboard {
@@ -14,7 +14,7 @@ constexpr std::size_t kMaxIncidentsFileBytes = std::size_t{256} << 20;
 Result<IncidentRecord> read_incident_record(const std::filesystem::path& path) {
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) return IncidentRecord();
-  const auto text = config::internal::read_small_file(path, kMaxIncidentsFileBytes);
+  const auto text = read_file(path, kMaxIncidentsFileBytes);
   if (!text) return fail(text.error());
   return parse_json<IncidentRecord>(*text, {.bytes_max = kMaxIncidentsFileBytes});
 }

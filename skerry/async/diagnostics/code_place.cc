@@ -9,12 +9,12 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <cstdlib>
 #include <map>
+#include <memory_resource>
 #include <mutex>
 #include <unordered_map>
 #include <utility>
-#include <cstdlib>
-#include <memory_resource>
 
 #include "skerry/async/diagnostics/signal_writer.h"
 #include "skerry/async/internal/module_places.h"

@@ -31,8 +31,8 @@ inline constexpr std::size_t kMaxStackFrames = 64;
 /// followed by the return addresses, and returns their count.
 std::size_t capture_interrupted_stack(const void* context, std::span<const void*> into) noexcept;
 
-/// Writes the same text as CodePlace::text, from the handler of a crash: only one thread may ever call it, and it leaves
-/// the heap alone. An address without a name also gets its file and its offset there, for addr2line.
+/// Writes the same text as CodePlace::text, from the handler of a crash: only one thread may ever call it, and it
+/// leaves the heap alone. An address without a name also gets its file and its offset there, for addr2line.
 void write_code_place(SignalWriter& out, const void* code) noexcept;
 
 }  // namespace skerry::internal

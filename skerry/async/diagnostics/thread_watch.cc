@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/async/diagnostics/thread_watch.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <pthread.h>
 #include <sys/syscall.h>
@@ -21,7 +20,7 @@
 #include "skerry/async/internal/safe_memory.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/old_glibc.h"
-#include "skerry/base/unique_fd.h"
+#include "skerry/base/internal/read_file.h"
 
 namespace skerry::internal {
 namespace {
@@ -32,12 +31,9 @@ constexpr std::size_t kMaxPossibleHolders = 256;
 // The value on which a thread waits for a mutex of glibc.
 constexpr std::uint64_t kContendedMutex = 2;
 
-// Returns the start of the file, or nothing if it cannot be read.
+// Empty if the file cannot be read.
 std::string read_thread_file(pid_t thread, std::string_view name) {
-  const UniqueFd file(::open(fmt::format("/proc/self/task/{}/{}", thread, name).c_str(), O_RDONLY | O_CLOEXEC));
-  std::array<char, 128> buffer{};
-  if (!file || ::read(file.get(), buffer.data(), buffer.size() - 1) <= 0) return {};
-  return buffer.data();
+  return read_status_file(fmt::format("/proc/self/task/{}/{}", thread, name));
 }
 
 // As opposed to running, waiting for a processor or being stopped. Nullopt if the process has no such thread.

@@ -4,11 +4,11 @@
 #pragma once
 
 #include <cstdint>
+#include <memory_resource>
 #include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
-#include <memory_resource>
 
 namespace skerry::internal {
 

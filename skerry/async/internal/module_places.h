@@ -6,10 +6,10 @@
 #pragma once
 
 #include <cstdint>
+#include <memory_resource>
 #include <span>
 #include <string>
 #include <vector>
-#include <memory_resource>
 
 #include "skerry/async/internal/code_modules.h"
 

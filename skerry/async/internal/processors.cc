@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <cmath>
-#include <fstream>
+#include <sstream>
 #include <string>
+
+#include "skerry/base/internal/read_file.h"
 
 namespace skerry::internal {
 namespace {
@@ -15,9 +17,9 @@ std::optional<unsigned> quota_of_group(const std::filesystem::path& group) {
   double quota = 0;
   double period = 0;
   // Without a limit, the quota is "max" in version 2, and -1 in version 1.
-  if (!(std::ifstream(group / "cpu.max") >> quota >> period)) {
-    std::ifstream(group / "cpu.cfs_quota_us") >> quota;
-    std::ifstream(group / "cpu.cfs_period_us") >> period;
+  if (!(std::istringstream(read_status_file(group / "cpu.max")) >> quota >> period)) {
+    std::istringstream(read_status_file(group / "cpu.cfs_quota_us")) >> quota;
+    std::istringstream(read_status_file(group / "cpu.cfs_period_us")) >> period;
   }
   if (quota <= 0 || period <= 0) return std::nullopt;
   return static_cast<unsigned>(std::min<double>(std::ceil(quota / period), CPU_SETSIZE));
@@ -34,7 +36,7 @@ unsigned allowed_processors() {
 
 std::optional<unsigned> processor_quota(const std::filesystem::path& root) {
   std::optional<unsigned> smallest;
-  std::ifstream groups(root / "proc/self/cgroup");
+  std::istringstream groups(read_status_file(root / "proc/self/cgroup"));
   // "0::/a/b" in version 2, and "4:cpu,cpuacct:/a/b" in version 1.
   for (std::string id, controllers, path;
        std::getline(groups, id, ':') && std::getline(groups, controllers, ':') && std::getline(groups, path);) {

@@ -107,7 +107,8 @@ DwarfUnit::DwarfUnit(const DwarfSections& sections, std::uint64_t offset)
 void DwarfUnit::read_abbreviations(ByteReader in) {
   for (std::uint64_t code = in.uleb(); code != 0 && code <= kMaxAbbreviationCode; code = in.uleb()) {
     if (code >= abbreviations_.size()) abbreviations_.resize(code + 1);
-    Abbreviation& abbreviation = abbreviations_[code] = {.tag = in.uleb(), .has_children = in.byte() != 0, .first = attributes_.size()};
+    Abbreviation& abbreviation =
+        abbreviations_[code] = {.tag = in.uleb(), .has_children = in.byte() != 0, .first = attributes_.size()};
     for (;;) {
       const std::uint64_t name = in.uleb();
       const std::uint64_t form = in.uleb();

@@ -39,7 +39,8 @@ struct RowSequence {
 
 }  // namespace
 
-LineProgram::LineProgram(const DwarfSections& sections, const DwarfUnit& unit) : folders_(sections.memory), files_(sections.memory) {
+LineProgram::LineProgram(const DwarfSections& sections, const DwarfUnit& unit)
+    : folders_(sections.memory), files_(sections.memory) {
   if (unit.root().line_program.form == 0) return;
   ByteReader whole(sections.lines, unit.root().line_program.number);
   whole = ByteReader(whole.take(whole.read<std::uint32_t>()));

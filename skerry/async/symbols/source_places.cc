@@ -156,7 +156,7 @@ class PlaceFinder {
 }  // namespace
 
 std::pmr::vector<SourcePlaces> find_source_places(const ElfFile& file, std::span<const std::uint64_t> addresses,
-                                                         const std::function<void()>& after_unit) {
+                                                  const std::function<void()>& after_unit) {
   return PlaceFinder(file, addresses).find(after_unit);
 }
 

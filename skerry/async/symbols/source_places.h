@@ -13,8 +13,8 @@
 
 namespace skerry::internal {
 
-/// Returns the places of each of the sorted addresses. What the file does not tell stays empty. Calls `after_unit` after
-/// each part of the work.
+/// Returns the places of each of the sorted addresses. What the file does not tell stays empty. Calls `after_unit`
+/// after each part of the work.
 std::pmr::vector<SourcePlaces> find_source_places(const ElfFile& file, std::span<const std::uint64_t> addresses,
                                                   const std::function<void()>& after_unit);
 

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/base/internal/saved_text.h"
 
+#include <boost/locale/encoding_utf.hpp>
+
+#include <algorithm>
 #include <array>
-#include <cstddef>
-#include <cstdint>
+#include <bit>
+#include <cstring>
 
 namespace skerry {
 namespace {
@@ -22,54 +25,26 @@ constexpr auto kLookalikes = std::to_array<Lookalike>({
     {"\uFF1A", ":", "a full-width colon (U+FF1A)"},
 });
 
-struct WideEncoding {
-  std::size_t unit_bytes;
-  bool big_endian;
-
-  /// Removes one code unit from the front of `bytes`.
-  std::optional<std::uint32_t> take(std::string_view& bytes) const {
-    if (bytes.size() < unit_bytes) return std::nullopt;
-    std::uint32_t unit = 0;
-    for (std::size_t i = 0; i < unit_bytes; ++i) {
-      unit = unit << 8 | static_cast<unsigned char>(bytes[big_endian ? i : unit_bytes - 1 - i]);
-    }
-    bytes.remove_prefix(unit_bytes);
-    return unit;
+// `bytes` begin with a byte order mark. Unlike iconv, Boost needs no module of glibc, which a container image may lack.
+template <class Unit>
+Result<std::string> wide_to_utf8(std::string_view bytes) {
+  const Error malformed =
+      Error::invalid_argument("the text is truncated or malformed UTF-{}; save it as UTF-8", sizeof(Unit) * 8);
+  if (bytes.size() % sizeof(Unit) != 0) return fail(malformed);
+  std::basic_string<Unit> units(bytes.size() / sizeof(Unit), 0);
+  std::memcpy(units.data(), bytes.data(), bytes.size());
+  if (units.front() != 0xFEFF) std::ranges::transform(units, units.begin(), std::byteswap<Unit>);
+  try {
+    return boost::locale::conv::utf_to_utf<char>(units, boost::locale::conv::stop);
+  } catch (const boost::locale::conv::conversion_error&) {
+    return fail(malformed);
   }
-};
-
-void append_code_point(std::string& out, std::uint32_t point) {
-  constexpr std::array<std::uint32_t, 4> kLeadBits{0x00, 0xC0, 0xE0, 0xF0};
-  std::size_t following = 0;
-  for (const std::uint32_t limit : {0x80U, 0x800U, 0x10000U}) following += point >= limit ? 1 : 0;
-  out.push_back(static_cast<char>(kLeadBits[following] | point >> (6 * following)));
-  while (following-- > 0) out.push_back(static_cast<char>(0x80 | (point >> (6 * following) & 0x3F)));
-}
-
-Result<std::string> wide_to_utf8(std::string_view bytes, WideEncoding encoding) {
-  std::string text;
-  while (!bytes.empty()) {
-    std::optional<std::uint32_t> point = encoding.take(bytes);
-    if (point && *point >= 0xD800 && *point < 0xDC00) {
-      const std::uint32_t low = encoding.take(bytes).value_or(0);
-      if (low >= 0xDC00 && low < 0xE000) point = 0x10000 + ((*point - 0xD800) << 10) + (low - 0xDC00);
-    }
-    if (!point || (*point >= 0xD800 && *point < 0xE000) || *point > 0x10FFFF) {
-      return fail(Error::invalid_argument("the text is truncated or malformed UTF-{}; save it as UTF-8",
-                                          encoding.unit_bytes * 8));
-    }
-    append_code_point(text, *point);
-  }
-  return text;
 }
 
 Result<std::string> any_to_utf8(std::string_view bytes) {
-  constexpr std::array<WideEncoding, 4> kEncodings{{{4, false}, {4, true}, {2, false}, {2, true}}};
-  for (const WideEncoding encoding : kEncodings) {
-    std::string_view start = bytes;
-    const std::uint32_t first = encoding.take(start).value_or(0);
-    if (first == 0xFEFF || (first > 0 && first < 0x80)) return wide_to_utf8(bytes, encoding);
-  }
+  using namespace std::string_view_literals;
+  if (bytes.starts_with("\xFF\xFE\0\0"sv) || bytes.starts_with("\0\0\xFE\xFF"sv)) return wide_to_utf8<char32_t>(bytes);
+  if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) return wide_to_utf8<char16_t>(bytes);
   return std::string(bytes);
 }
 
@@ -84,6 +59,10 @@ std::string_view without_bom(std::string_view text) {
 Result<std::string> decode_saved_text(std::string_view bytes) {
   Result<std::string> utf8 = any_to_utf8(bytes);
   if (!utf8) return utf8;
+  if (utf8->contains('\0')) {
+    return fail(Error::invalid_argument(
+        "the text has NUL bytes: it is binary, or UTF-16 without a byte order mark; save it as UTF-8"));
+  }
   std::string text;
   text.reserve(utf8->size());
   char previous = 0;

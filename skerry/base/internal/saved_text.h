@@ -17,9 +17,8 @@ namespace skerry {
 /// The text without its leading UTF-8 byte order marks.
 std::string_view without_bom(std::string_view text);
 
-/// Converts UTF-16 and UTF-32 to UTF-8, and CRLF and CR to LF, and removes the byte order mark. Without a mark, the
-/// zero bytes of a leading ASCII character identify the encoding. Other bytes are kept, valid UTF-8 or not.
-/// INVALID_ARGUMENT for malformed UTF-16 or UTF-32.
+/// Converts UTF-16 and UTF-32 that begin with a byte order mark to UTF-8, and CRLF and CR to LF, and removes the mark.
+/// Other bytes are kept, valid UTF-8 or not. INVALID_ARGUMENT for a NUL, and for malformed UTF-16 or UTF-32.
 Result<std::string> decode_saved_text(std::string_view bytes);
 
 /// A character that is invisible, or that word processors and web pages substitute for ASCII.

@@ -16,7 +16,7 @@ using namespace std::string_view_literals;
 TEST(SavedText, decodes_every_unicode_encoding_and_line_ending) {
   EXPECT_EQ(decode_saved_text("\uFEFFx\r\ny\rz\n\n"), "x\ny\nz\n\n");
   EXPECT_EQ(decode_saved_text("\xFF\xFEx\0\xE9\0\xAC\x20\x3D\xD8\x00\xDE"sv), "x\u00E9\u20AC\U0001F600");
-  for (const auto bytes : {"\xFE\xFF\0x\0y"sv, "x\0y\0"sv, "\0x\0y"sv, "\xFF\xFE\0\0x\0\0\0y\0\0\0"sv}) {
+  for (const auto bytes : {"\xFE\xFF\0x\0y"sv, "\0\0\xFE\xFF\0\0\0x\0\0\0y"sv, "\xFF\xFE\0\0x\0\0\0y\0\0\0"sv}) {
     EXPECT_EQ(decode_saved_text(bytes), "xy");
   }
   EXPECT_EQ(decode_saved_text(""), "");
@@ -25,6 +25,13 @@ TEST(SavedText, decodes_every_unicode_encoding_and_line_ending) {
 TEST(SavedText, rejects_malformed_utf16) {
   for (const auto bytes : {"\xFF\xFEx"sv, "\xFF\xFE\x3D\xD8"sv, "\xFF\xFE\x3D\xD8x\0"sv, "\xFF\xFE\x01\xDE"sv}) {
     EXPECT_FALSE(decode_saved_text(bytes));
+  }
+}
+
+TEST(SavedText, guesses_no_encoding_from_zero_bytes) {
+  for (const auto bytes : {"x\0y\0"sv, "\0x\0y"sv, "x\0\0\0"sv, "xy\0z"sv}) {
+    const Result<std::string> text = decode_saved_text(bytes);
+    EXPECT_TRUE(!text && text.error().message().ends_with("save it as UTF-8"));
   }
 }
 

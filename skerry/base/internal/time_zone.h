@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A time zone's offsets from UTC, read from a TZif file (RFC 8536). The standard library of GCC 12 has no zones, and
-// glibc has one for the whole process. Times are seconds since 1970.
+// A time zone's offsets from UTC: a fixed one, or those of a zone of <chrono>, which reads the system's database. Times
+// are seconds since 1970.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
-#include <filesystem>
 #include <limits>
 #include <string_view>
 #include <vector>
@@ -24,19 +24,14 @@ class TimeZone {
     std::int64_t previous_offset = 0;
   };
 
-  /// TZDIR, or else /usr/share/zoneinfo.
-  static std::filesystem::path system_database();
-  /// Reads a file, except for "UTC" and offsets such as "+08:00".
-  static Result<TimeZone> load(std::string_view name, const std::filesystem::path& database = system_database());
-  static Result<TimeZone> parse(std::string_view tzif);
+  /// Except for "UTC" and offsets such as "+08:00", it reads tzdata.zi in TZDIR, or else in /usr/share/zoneinfo.
+  static Result<TimeZone> load(std::string_view name);
 
   const Period& period_at(std::int64_t time) const;
 
  private:
   explicit TimeZone(std::int64_t offset) : periods_{{.offset = offset, .previous_offset = offset}} {}
-  void add_change(std::int64_t time, std::int64_t offset);
-  /// Adds the changes that a rule such as "CET-1CEST,M3.5.0,M10.5.0/3" makes after a time. False if it is malformed.
-  bool add_rule(std::string_view rule, std::int64_t after);
+  explicit TimeZone(const std::chrono::time_zone& zone);
 
   std::vector<Period> periods_;
 };

@@ -6,8 +6,9 @@
 
 #include <cstdlib>
 #include <ctime>
+#include <filesystem>
 #include <fstream>
-#include <sstream>
+#include <optional>
 
 namespace skerry::internal {
 namespace {
@@ -25,21 +26,32 @@ void expect_as_in_glibc(const TimeZone& zone, const std::string& variable) {
   }
   ::unsetenv("TZ");
 }
+
+// TZDIR names a folder with this tzdata.zi, for as long as the object lives.
+class OwnZones {
+ public:
+  explicit OwnZones(std::optional<std::string> database) {
+    if (const char* before = std::getenv("TZDIR")) before_ = before;
+    std::filesystem::create_directory(folder_);
+    if (database) std::ofstream(folder_ / "tzdata.zi") << *database;
+    ::setenv("TZDIR", folder_.c_str(), 1);
+  }
+  ~OwnZones() {
+    ::setenv("TZDIR", before_.c_str(), 1);
+    std::filesystem::remove_all(folder_);
+  }
+
+ private:
+  const std::filesystem::path folder_ = ::testing::TempDir() + fmt::format("skerry-zones-{}", ::getpid());
+  std::string before_;
+};
 // NOLINTEND(concurrency-mt-unsafe)
 
-// A file with one offset, no changes, and the rule.
-Result<TimeZone> zone_of_rule(const std::string& rule) {
-  std::string block = "TZif2" + std::string(45, '\0');
-  block[39] = 1;
-  return TimeZone::parse(block + block + "\n" + rule + "\n");
-}
-
 TEST(TimeZone, every_zone_of_the_system_agrees_with_glibc) {
-  std::ifstream table(TimeZone::system_database() / "zone.tab");
+  ASSERT_TRUE(TimeZone::load("Europe/Oslo"));
   int zones = 0;
-  for (std::string line, name; std::getline(table, line);) {
-    if (line.starts_with('#')) continue;
-    std::istringstream(line) >> name >> name >> name;
+  for (const std::chrono::time_zone& listed : std::chrono::get_tzdb().zones) {
+    const std::string name(listed.name());
     const Result<TimeZone> zone = TimeZone::load(name);
     ASSERT_TRUE(zone) << zone.error().to_string();
     expect_as_in_glibc(*zone, name);
@@ -48,27 +60,31 @@ TEST(TimeZone, every_zone_of_the_system_agrees_with_glibc) {
   EXPECT_GT(zones, 300);
 }
 
-TEST(TimeZone, rules_that_count_days_agree_with_glibc) {
-  for (const char* rule : {"AAA3BBB,J59/0,J60/24", "<+0330>-3:30<+05>-5,300/-1:30,59"}) {
-    expect_as_in_glibc(zone_of_rule(rule).value(), rule);
+TEST(TimeZone, follows_the_files_as_they_are_updated) {
+  for (const int hours : {3, 4}) {
+    const OwnZones zones(
+        fmt::format("# version own{0}\nZ Asia/Shanghai {0} - X\nL Asia/Shanghai Asia/Atlantis\n", hours));
+    EXPECT_EQ(TimeZone::load("Asia/Shanghai").value().period_at(0).offset, hours * 3600);
+    EXPECT_EQ(TimeZone::load("Asia/Atlantis").value().period_at(0).offset, hours * 3600);
+    EXPECT_FALSE(TimeZone::load("Europe/Oslo"));
   }
+  EXPECT_EQ(TimeZone::load("Asia/Shanghai").value().period_at(0).offset, 8 * 3600);
 }
 
-TEST(TimeZone, permanent_daylight_saving_time_never_changes) {
-  const TimeZone zone = zone_of_rule("AAA5BBB,0/0,J365/25").value();
-  EXPECT_EQ(zone.period_at(1'000'000'000).offset, -4 * 3600);
-  EXPECT_GT(zone.period_at(1'000'000'000).end, 9'000'000'000);
+TEST(TimeZone, a_new_abbreviation_begins_no_period) {
+  const OwnZones zones("# version renamed\nZ Asia/Atlantis 1 - A 2000\n1 - B\n");
+  EXPECT_EQ(TimeZone::load("Asia/Atlantis").value().period_at(0).end, TimeZone::Period().end);
 }
 
-TEST(TimeZone, only_names_need_a_database) {
-  const std::filesystem::path empty = ::testing::TempDir() + fmt::format("skerry-no-zones-{}", ::getpid());
-  std::filesystem::create_directory(empty);
-  for (const std::filesystem::path& database : {empty, empty / "missing"}) {
-    EXPECT_EQ(TimeZone::load("UTC", database).value().period_at(0).offset, 0);
-    EXPECT_EQ(TimeZone::load("-03:30", database).value().period_at(0).offset, -12'600);
-    EXPECT_TRUE(TimeZone::load("Asia/Shanghai", database).error().message().contains("install the package tzdata"));
+TEST(TimeZone, only_names_need_a_database_that_is_there_and_whole) {
+  for (const auto& database : std::vector<std::optional<std::string>>{std::nullopt, "", "<html>",
+                                                                      "# version damaged\nZ Asia/Shanghai eight\n"}) {
+    const OwnZones zones(database);
+    EXPECT_EQ(TimeZone::load("UTC").value().period_at(0).offset, 0);
+    EXPECT_EQ(TimeZone::load("-03:30").value().period_at(0).offset, -12'600);
+    const Result<TimeZone> zone = TimeZone::load("Asia/Shanghai");
+    EXPECT_TRUE(!zone && zone.error().message().contains("install the package tzdata")) << database.value_or("none");
   }
-  std::filesystem::remove(empty);
 }
 
 TEST(TimeZone, refuses_unknown_names) {
@@ -76,16 +92,6 @@ TEST(TimeZone, refuses_unknown_names) {
     const Result<TimeZone> zone = TimeZone::load(name);
     EXPECT_TRUE(!zone && zone.error().message().starts_with("unknown time zone")) << name;
   }
-}
-
-TEST(TimeZone, refuses_damaged_files) {
-  std::ostringstream file;
-  file << std::ifstream(TimeZone::system_database() / "Europe/Berlin").rdbuf();
-  ASSERT_TRUE(TimeZone::parse(file.view()));
-  for (std::size_t size = 0; size < file.view().size(); ++size) {
-    ASSERT_FALSE(TimeZone::parse(file.view().substr(0, size))) << size;
-  }
-  for (const char* rule : {"AAA1BBB,M13.1.0,M1.1.0", "AAA1BBB,J1", "AAA,J1,J9"}) EXPECT_FALSE(zone_of_rule(rule));
 }
 
 }  // namespace

@@ -5,13 +5,12 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 #include <utility>
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/go.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/kafka/internal/properties_file.h"
 #include "skerry/kafka/librdkafka/errors.h"
 #include "skerry/kafka/librdkafka/instance.h"
@@ -35,9 +34,7 @@ std::size_t read_location_version(const std::filesystem::path& location) {
   const auto hash_file = [](const std::filesystem::path& file) -> std::size_t {
     std::error_code ignored;
     if (!std::filesystem::is_regular_file(file, ignored)) return 0;
-    std::ostringstream content;
-    content << std::ifstream(file, std::ios::binary).rdbuf();
-    return std::hash<std::string_view>()(content.view());
+    return std::hash<std::string>()(read_status_file(file));
   };
   std::size_t sum = hash_file(location);
   std::error_code error;

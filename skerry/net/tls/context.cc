@@ -10,12 +10,11 @@
 #include <cerrno>
 #include <cstdlib>
 #include <ctime>
-#include <fstream>
 #include <ranges>
-#include <sstream>
 #include <utility>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/net/internal/system_trust.h"
 #include "skerry/net/tls/error.h"
@@ -73,14 +72,14 @@ std::string_view format_hint(std::string_view content) {
 /// `source` is a path or PEM text.
 Result<Pem> read_pem(const std::string& source) {
   const bool is_text = is_pem(source);
-  std::ostringstream content;
-  if (!is_text) {
-    std::ifstream file(source);
-    if (!file) return fail(system_error(errno, "cannot read " + source));
-    content << file.rdbuf();
+  constexpr std::size_t kMaxPemFileBytes = std::size_t{64} << 20;
+  const Result<std::string> content = is_text ? Result<std::string>(source) : read_file(source, kMaxPemFileBytes);
+  if (!content) {
+    return fail(Error::make(content.error().code(), "cannot read {}", content.error().message()).as_server_fault());
   }
   const std::string name = is_text ? "the PEM text" : source;
-  Result<std::string> text = normalize_pem(is_text ? std::string_view(source) : content.view());
+  Result<std::string> text = normalize_pem(*content);
+  if (!text && !is_pem(*content)) return fail(Error::invalid_argument("{}{}", name, format_hint(*content)));
   if (!text) return fail(std::move(text).error().annotate(name));
   return Pem{*std::move(text), name};
 }

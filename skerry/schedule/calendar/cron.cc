@@ -3,18 +3,34 @@
 
 #include <algorithm>
 #include <bit>
+#include <charconv>
 #include <cmath>
 #include <vector>
 
 #include "skerry/base/internal/quantity.h"
-#include "skerry/base/internal/scanning.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::schedule::internal {
 namespace {
 
-using skerry::internal::kDaySeconds, skerry::internal::kHourSeconds;
-using skerry::internal::take_character, skerry::internal::take_number;
+constexpr std::int64_t kHourSeconds = 3600;
+constexpr std::int64_t kDaySeconds = 24 * kHourSeconds;
+
+// Removes `wanted` if `text` starts with it.
+bool take_character(std::string_view& text, char wanted) {
+  if (!text.starts_with(wanted)) return false;
+  text.remove_prefix(1);
+  return true;
+}
+
+// Removes the digits that `text` starts with, if their value is in the range.
+std::optional<unsigned> take_number(std::string_view& text, unsigned min, unsigned max) {
+  unsigned value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc() || value < min || value > max) return std::nullopt;
+  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+  return value;
+}
 
 // The rarest date, a fifth Monday in February, can be 40 years away.
 constexpr std::chrono::days kMaxCronSearch{41 * 366};

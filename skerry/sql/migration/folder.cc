@@ -3,8 +3,8 @@
 
 #include <cerrno>
 #include <filesystem>
-#include <fstream>
 
+#include "skerry/base/internal/read_file.h"
 #include "skerry/sql/migration/file_name.h"
 
 namespace skerry::sql::internal {
@@ -20,14 +20,10 @@ Result<std::vector<MigrationFile>> read_migration_folder(const std::string& fold
     const auto read = read_migration_name(name);
     if (!read) return fail(read.error());
     if (!*read) continue;
-    const std::string what = "cannot read the migration " + entry->path().string();
-    const std::uintmax_t size = entry->file_size(error);
-    if (error) return fail(system_error(error.value(), what));
-    std::string content(size, '\0');
-    errno = EIO;
-    if (!std::ifstream(entry->path(), std::ios::binary).read(content.data(), std::ssize(content)))
-      return fail(system_error(errno, what));
-    files.push_back({std::move(name), std::move(content)});
+    constexpr std::size_t kMaxMigrationFileBytes = std::size_t{1} << 30;
+    Result<std::string> content = read_file(entry->path(), kMaxMigrationFileBytes);
+    if (!content) return fail(std::move(content).error().annotate("cannot read the migration"));
+    files.push_back({std::move(name), *std::move(content)});
   }
   if (error) return fail(system_error(error.value(), fmt::format("cannot read the migrations in '{}'", folder)));
   if (files.empty()) return fail(Error::not_found("'{}' has no migrations; add a file such as 0001_users.sql", folder));

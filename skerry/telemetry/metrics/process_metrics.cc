@@ -10,8 +10,9 @@
 
 #include <array>
 #include <charconv>
-#include <fstream>
 #include <sstream>
+
+#include "skerry/base/internal/read_file.h"
 
 namespace skerry::telemetry::internal {
 namespace {
@@ -24,9 +25,7 @@ constexpr std::size_t kStartTicks = 19;
 
 // Returns the fields after the process name, which may itself contain spaces and parentheses.
 std::vector<double> stat_fields() {
-  std::ifstream file("/proc/self/stat");
-  std::string content;
-  std::getline(file, content, '\0');
+  const std::string content = read_status_file("/proc/self/stat");
   const std::size_t end_of_name = content.rfind(')');
   std::vector<double> fields;
   if (end_of_name == std::string::npos) return fields;
@@ -39,7 +38,7 @@ std::vector<double> stat_fields() {
 }
 
 double boot_time_seconds() {
-  std::ifstream lines("/proc/stat");
+  std::istringstream lines(read_status_file("/proc/stat"));
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("btime ")) return std::strtod(line.c_str() + 6, nullptr);
   }
@@ -81,7 +80,7 @@ void append_process_metrics(std::vector<MetricSnapshot>& snapshots) {
   // Not from /proc/self/stat, where qemu reports no memory.
   double virtual_pages = 0;
   double resident_pages = 0;
-  if (std::ifstream("/proc/self/statm") >> virtual_pages >> resident_pages) {
+  if (std::istringstream(read_status_file("/proc/self/statm")) >> virtual_pages >> resident_pages) {
     const auto page = static_cast<double>(::sysconf(_SC_PAGESIZE));
     append(snapshots, MetricType::kGauge, "process_virtual_memory_bytes", "Virtual memory, in bytes",
            virtual_pages * page);

@@ -6,23 +6,17 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <optional>
 #include <span>
-#include <sstream>
 #include <string>
 #include <string_view>
 
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/testing/sql_scan/rewrite.h"
 
 namespace {
 
-std::optional<std::string> content_of(const std::filesystem::path& file) {
-  const std::ifstream input(file, std::ios::binary);
-  std::ostringstream content;
-  content << input.rdbuf();
-  return input ? std::optional(content.str()) : std::nullopt;
-}
+constexpr std::size_t kMaxSourceBytes = std::size_t{1} << 30;
 
 std::string for_make(std::string_view path) {
   std::string escaped;
@@ -38,13 +32,13 @@ int main(int argc, char** argv) {
   if (arguments.size() != 4) return 2;
   const std::string copy = arguments[1];
   const std::filesystem::path path = arguments[2];
-  const std::optional<std::string> source = content_of(path);
+  const skerry::Result<std::string> source = skerry::read_file(path, kMaxSourceBytes);
   std::ofstream output(copy, std::ios::binary);
   std::ofstream dependencies(copy + ".d");
   dependencies << for_make(copy) << ':';
   for (const std::string& name : sql_scan::quoted_includes(source.value_or(""))) {
     const std::string header = (path.parent_path() / name).lexically_normal();
-    const std::optional<std::string> content = content_of(header);
+    const skerry::Result<std::string> content = skerry::read_file(header, kMaxSourceBytes);
     if (!content) continue;
     output << sql_scan::with_noted_sql(header, *content, false);
     dependencies << ' ' << for_make(header);

@@ -9,9 +9,9 @@
 
 #include "platform/collector/alerts/rules/rule_file.h"
 #include "platform/collector/templates/template_time.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::collector::alerts {
@@ -125,7 +125,7 @@ Result<std::shared_ptr<const TemplateTree>> read_template_files(const std::vecto
     const Result<std::vector<std::string>> paths = match_rule_files(pattern.value);
     if (!paths) return fail(paths.error());
     for (const std::string& path : *paths) {
-      Result<std::string> text = config::internal::read_small_file(path, config::kMaxYamlBytes);
+      Result<std::string> text = read_file(path, config::kMaxYamlBytes);
       if (!text) return fail(std::move(text));
       text = decode_saved_text(*text);
       Result<TemplateTree> tree = text ? parse_template(*text, kMessageDialect) : fail(text.error());

@@ -11,7 +11,7 @@
 
 #include "platform/collector/alerts/prometheus_values.h"
 #include "platform/collector/logs/loki/logql.h"
-#include "skerry/config/internal/small_file.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::collector::alerts {
@@ -109,7 +109,7 @@ Result<std::vector<RuleGroupDefinition>> parse_rule_file(std::string_view text, 
 }
 
 Result<std::vector<RuleGroupDefinition>> read_rule_file(const std::string& path, RuleLanguage language) {
-  const Result<std::string> text = config::internal::read_small_file(path, config::kMaxYamlBytes);
+  const Result<std::string> text = read_file(path, config::kMaxYamlBytes);
   if (!text) return fail(text.error());
   Result<std::vector<RuleGroupDefinition>> groups = parse_rule_file(*text, language);
   if (!groups) return fail(std::move(groups).error().annotate(path));

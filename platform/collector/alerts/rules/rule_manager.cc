@@ -9,7 +9,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/config/internal/small_file.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/config/yaml.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -59,7 +59,7 @@ RuleManager::FileContents RuleManager::read_files() const {
       const Result<std::vector<std::string>> paths = match_rule_files(pattern.value);
       if (!paths) contents.try_emplace(pattern.value, fail(paths.error()), language);
       for (const std::string& path : paths.value_or(std::vector<std::string>())) {
-        contents.try_emplace(path, config::internal::read_small_file(path, config::kMaxYamlBytes), language);
+        contents.try_emplace(path, read_file(path, config::kMaxYamlBytes), language);
       }
     }
   }
