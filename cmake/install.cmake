@@ -1,10 +1,12 @@
 # skerry_install(): installs the package, so that find_package(skerry CONFIG) provides skerry::base and the others.
 #
 # The package has the libraries below skerry/ except those in MODULE/testing/, skerry::gateway, skerry::simulator, the
-# libraries that they link, the public and internal headers, the CMake functions for users, and the programs skerry and
-# protoc-gen-skerry. The target skerry_installable builds all of it.
+# libraries that they link, the public and internal headers, the CMake functions for users, files for pkg-config, and
+# the programs skerry and protoc-gen-skerry. The target skerry_installable builds all of it.
 
 include(CMakePackageConfigHelpers)
+include(${CMAKE_CURRENT_LIST_DIR}/pkg_config.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/standard_library.cmake)
 
 # Adds to the list in `result` the libraries below the folder.
 function(skerry_libraries_of folder result)
@@ -88,6 +90,8 @@ endfunction()
 function(skerry_install)
   set(libraries skerry_gateway skerry_simulator)
   skerry_libraries_of(${PROJECT_SOURCE_DIR}/skerry libraries)
+  skerry_standard_library(skerry_built_on)
+  skerry_install_pkg_config(${libraries})
   skerry_add_linked(libraries)
   foreach(target IN LISTS libraries)
     get_target_property(type ${target} TYPE)
@@ -117,7 +121,7 @@ function(skerry_install)
   set(is_static FALSE)
   if(SKERRY_STATIC_LIBRARIES)
     set(is_static TRUE)
-    install(DIRECTORY ${SKERRY_STATIC_LIBRARIES}/ DESTINATION ${static_folder})
+    install(DIRECTORY ${SKERRY_STATIC_LIBRARIES}/ DESTINATION ${static_folder} PATTERN include EXCLUDE)
   endif()
   configure_package_config_file(${PROJECT_SOURCE_DIR}/cmake/skerryConfig.cmake.in
     ${PROJECT_BINARY_DIR}/package/skerryConfig.cmake INSTALL_DESTINATION ${package_folder} PATH_VARS static_folder)
@@ -128,6 +132,7 @@ function(skerry_install)
     ${PROJECT_SOURCE_DIR}/cmake/dependencies.cmake ${PROJECT_SOURCE_DIR}/cmake/skerry_protobuf.cmake
     ${PROJECT_SOURCE_DIR}/cmake/skerry_lifetimes.cmake ${PROJECT_SOURCE_DIR}/cmake/compiler_check.cmake
     ${PROJECT_SOURCE_DIR}/cmake/static_linking.cmake ${PROJECT_SOURCE_DIR}/cmake/skerry_migrations.cmake
-    ${PROJECT_SOURCE_DIR}/cmake/skerry_service.cmake
+    ${PROJECT_SOURCE_DIR}/cmake/skerry_service.cmake ${PROJECT_SOURCE_DIR}/cmake/standard_library.cmake
+    ${PROJECT_SOURCE_DIR}/cmake/clang.cmake
     DESTINATION ${package_folder})
 endfunction()
