@@ -2,6 +2,9 @@
 
 set(skerry_missing "")
 skerry_find_module(libpq-dev libpq libpq>=15)
+if(SKERRY_STATIC_LIBRARIES)
+  set(libpq_INCLUDE_DIRS ${SKERRY_STATIC_LIBRARIES}/include)
+endif()
 skerry_find_module(libjemalloc-dev jemalloc jemalloc)
 find_path(SKERRY_TOML_HEADERS toml++/toml.h)
 if(NOT SKERRY_TOML_HEADERS)

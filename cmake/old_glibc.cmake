@@ -11,6 +11,8 @@ endfunction()
 
 if(PROJECT_IS_TOP_LEVEL)
   add_library(skerry_old_glibc STATIC EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/packaging/old_glibc.cc)
+  # For clang-tidy. Programs get the object that packaging/static_libraries.py compiles.
+  add_library(skerry_unwinders OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/packaging/runtime/unwinders.cc)
   add_executable(kit-protoc EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/packaging/kit/protoc.cc)
   target_link_libraries(kit-protoc PRIVATE protobuf::libprotoc protobuf::libprotobuf fmt::fmt)
   skerry_link_old_glibc(kit-protoc)

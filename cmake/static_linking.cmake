@@ -52,6 +52,7 @@ if(TARGET skerry_libpq)
 endif()
 skerry_require_fixed_sqlite()
 add_library(skerry_libpq INTERFACE IMPORTED GLOBAL)
+list(GET SKERRY_STATIC_LIBRARIES 0 skerry_own_archives)
 
 skerry_use_archive(Boost::container boost_container)
 skerry_use_archive(Boost::json boost_json)
@@ -76,6 +77,11 @@ skerry_use_archive(skerry_crypt crypt)
 skerry_use_archive(skerry_libpq pq pgcommon_shlib pgport_shlib OpenSSL::SSL)
 skerry_use_archive(skerry_re2 re2)
 skerry_use_archive(yaml-cpp yaml-cpp)
-# Every program links fmt.
+# Every program links fmt. The two files let exceptions pass between it and shared libraries (packaging/runtime).
 set_property(TARGET fmt::fmt APPEND PROPERTY INTERFACE_LINK_OPTIONS
-  -static-libstdc++ -static-libgcc LINKER:--gc-sections)
+  -static-libstdc++ -static-libgcc LINKER:--gc-sections ${skerry_own_archives}/unwinders.o
+  LINKER:--export-dynamic-symbol-list=${skerry_own_archives}/exports.txt)
+# A shared library such as libcurl must not get some functions from the program, and the rest from another version.
+foreach(skerry_name brotlicommon brotlidec brotlienc crypto lz4 pq rdkafka ssl z zstd)
+  set_property(TARGET fmt::fmt APPEND PROPERTY INTERFACE_LINK_OPTIONS LINKER:--exclude-libs=lib${skerry_name}.a)
+endforeach()

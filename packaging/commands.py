@@ -23,6 +23,11 @@ def run(*command: str | Path, cwd: Path | None = None, env: dict[str, str] | Non
     return done.stdout
 
 
+def compiler() -> str:
+    """The C++ compiler of the packages, which ./dev names."""
+    return os.environ.get("CXX", "g++")
+
+
 def debian_repositories() -> list[tuple[str, str]]:
     """The URL and the suite of each of Debian's repositories that apt is set up for, the main one first."""
     listing = run("apt-get", "indextargets", "--format", "$(REPO_URI) $(CODENAME)", "Origin: Debian")

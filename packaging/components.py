@@ -12,7 +12,7 @@ import sys
 import urllib.parse
 from pathlib import Path
 
-from commands import ROOT, run, source_package
+from commands import ROOT, compiler, run, source_package
 
 LICENCE_FILE = "THIRD_PARTY_LICENSES.txt"
 HEADER_ONLY_PACKAGES = ("libcli11-dev", "libtomlplusplus-dev")
@@ -22,7 +22,7 @@ SPDX_LICENCES = {
     "gcc": "GPL-3.0-or-later WITH GCC-exception-3.1", "librdkafka": "BSD-2-Clause", "libxcrypt": "LGPL-2.1-or-later",
     "libzstd": "BSD-3-Clause", "lz4": "BSD-2-Clause", "openssl": "Apache-2.0", "postgresql": "PostgreSQL",
     "preact": "MIT", "prometheus-cpp": "MIT", "protobuf": "BSD-3-Clause", "re2": "BSD-3-Clause",
-    "simdjson": "Apache-2.0", "snappy": "BSD-3-Clause", "spdlog": "MIT", "sqlite3": "blessing", "tomlplusplus": "MIT",
+    "simdjson": "Apache-2.0", "snappy": "BSD-3-Clause", "sqlite3": "blessing", "tomlplusplus": "MIT",
     "uplot": "MIT", "yaml-cpp": "MIT", "zlib": "Zlib"}
 
 
@@ -58,8 +58,10 @@ def of_archive(archive: Path) -> Component:
 def components(build: Path) -> list[Component]:
     """Reads the link commands, so a library that is added later cannot be forgotten."""
     archives = set(re.findall(r" (/\S+\.a)\b", run("ninja", "-C", build, "-t", "commands", "programs")))
-    archives.add(run("clang++-19", "-print-file-name=libstdc++.a").strip())
     found = {of_archive(Path(archive)) for archive in archives} | set(map(of_package, HEADER_ONLY_PACKAGES))
+    # libstdc++ and libgcc. The compiler is not Debian's, but has the same licence.
+    found.add(Component("gcc", run(compiler(), "-dumpfullversion").strip(), of_package("libstdc++6").licence_file,
+                        "generic"))
     for name, version in json.loads((ROOT / "web/package.json").read_text(encoding="utf-8"))["dependencies"].items():
         if (licence := ROOT / "web/node_modules" / name / "LICENSE").exists():
             found.add(Component(name, version, licence, "npm"))

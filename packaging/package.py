@@ -4,7 +4,7 @@
 
     package.py PROGRAM_BUILD LIBRARY_BUILD OUTPUT_DIRECTORY
 
-Both are static builds. The libraries come from one without link-time optimisation, so that any compiler can link them.
+Both are static builds. The libraries come from one without link-time optimisation, so that clang can link them too.
 """
 
 import datetime
@@ -27,12 +27,12 @@ OLDEST_GLIBC = 28
 SUMMARY = "microservices platform in one program"
 DESCRIPTION = " API gateway, registry and configuration centre, event broker,\n telemetry store and dashboard."
 # Of the packages that building Skerry needs, a service does not need these.
-NOT_FOR_SERVICES = {"ca-certificates", "ccache", "clang-tools-19", "curl", "git",
-                    "libjemalloc-dev", "libpq-dev", "libprotoc-dev", "libtomlplusplus-dev", "lld-19", "llvm-19"}
+NOT_FOR_SERVICES = {"ca-certificates", "ccache", "clang-22", "cmake", "curl", "git",
+                    "libjemalloc-dev", "libpq-dev", "libprotoc-dev", "libtomlplusplus-dev"}
 
 
 def service_packages() -> list[str]:
-    """The packages with the compiler and the headers, as this Debian release names them."""
+    """The packages with the headers and tools, as this Debian release names them. It lacks GCC 16 and CMake 4.4."""
     return sorted(set(run(ROOT / "dev", "packages", "build").split()) - NOT_FOR_SERVICES)
 
 
@@ -123,7 +123,8 @@ def main(programs: Path, libraries: Path, output: Path) -> None:
             "Recommends": "ca-certificates", "Description": f"{SUMMARY}\n{DESCRIPTION}"}, output)
         write_deb(stage / "libraries", "libskerry-dev", version, {
             "Section": "libdevel", "Depends": ", ".join([f"skerry (= {version})", *service_packages()]),
-            "Description": "C++ library for microservices\n Headers, static libraries and the CMake package."}, output)
+            "Description": "C++ library for microservices\n Headers and static libraries, for GCC 16 and CMake 4.4."},
+                  output)
     (output / f"skerry-{version}.spdx.json").write_text(sbom, encoding="utf-8")
     sums = run("sha256sum", *sorted(path.name for path in output.iterdir()), cwd=output)
     (output / "SHA256SUMS").write_text(sums, encoding="utf-8")

@@ -30,17 +30,14 @@ class DownloadTest(unittest.TestCase):
         return static_libraries.Sources(folder).download(name, installed, folder)
 
     def test_the_installed_version_comes_first(self):
-        both = ["15.20-0", "15.18-0"]
-        self.assertEqual(self.download("postgresql-15", "15.18-0", both, both), "15.18-0")
+        both = ["9.1.0-3", "9.1.0-2"]
+        self.assertEqual(self.download("fmtlib", "9.1.0-2", both, both), "9.1.0-2")
         self.assertEqual(self.output.getvalue(), "")
 
-    def test_libpq_falls_back_to_another_minor_version_with_a_warning(self):
-        self.assertEqual(self.download("postgresql-15", "15.20-0", ["15.20-0", "15.18-0"], ["15.18-0"]), "15.18-0")
-        self.assertIn("warning", self.output.getvalue())
-
-    def test_other_libraries_accept_only_another_debian_revision(self):
+    def test_only_another_debian_revision_may_stand_in_and_with_a_warning(self):
         listed = ["10.1.1-1", "9.1.0-3", "9.1.0-2"]
         self.assertEqual(self.download("fmtlib", "9.1.0-2", listed, ["10.1.1-1", "9.1.0-3"]), "9.1.0-3")
+        self.assertIn("warning", self.output.getvalue())
         with self.assertRaisesRegex(SystemExit, "no source that fits the installed fmtlib 9.1.0-2"):
             self.download("fmtlib", "9.1.0-2", listed, ["10.1.1-1"])
 
