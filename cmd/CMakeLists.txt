@@ -1,2 +1,3 @@
 add_subdirectory(protoc-gen-skerry)
 add_subdirectory(skerry)
+add_subdirectory(skerry-check-awaits)

@@ -1,4 +1,5 @@
 # What needs more than one folder, and what looks at the repository itself.
+add_subdirectory(awaits)
 add_subdirectory(blame)
 add_subdirectory(compat)
 add_subdirectory(conformance EXCLUDE_FROM_ALL)

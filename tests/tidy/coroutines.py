@@ -6,14 +6,11 @@
    functions of a generated fake (`fake.on_Get = [...]`) keep theirs as well.
 2. A coroutine takes no `const T&` and no `T&&`: either may be bound to a temporary that ends at the first suspension.
    (`T&` cannot; it is for an object that the caller keeps, such as a Scope.)
-3. In a statement with co_await, GCC makes the arguments of calls behind `?`, `&&` and `||` whatever the condition says.
-   So these arguments move nothing, and read nothing from an optional or a Result that the condition tests.
 """
 
 import re
-from collections.abc import Iterator
 
-from tree import Problem, Tree
+from tree import Problem
 
 LAMBDA = re.compile(r"\[(?P<captures>[^\[\]]*)\](?:\s*<[^()]*>)?\s*\((?P<parameters>[^{};]*?)\)"
                     r"\s*(?:mutable\s*)?->\s*(?:\w+::)*Task<")
@@ -21,9 +18,6 @@ FUNCTION = re.compile(r"\bTask<[^;{}()]*>\s+(?P<name>[\w:~<>]+)\((?P<parameters>
                       r"(?:override\s*)?(?:final\s*)?\{")
 FAKE_FUNCTION = re.compile(r"(\.|->)on_\w+\s*=$")
 REFERENCE = re.compile(r"\bconst\s+[^,]*[^&]&(?!&)|&&")
-STATEMENT_END = re.compile(r";|(?<=\s)\{\s|\}\n")
-CONDITION = re.compile(r"\s(\?|&&|\|\|)\s")
-UNWRAPPED = re.compile(r"(?<![\w>)])\*+(\w+)|(\w+)(?:->|\.error\(|\.value\()")
 
 
 def body_after(code, position):
@@ -71,34 +65,3 @@ def check_parameters(tree):
                 line = line_of(file.code, match.start())
                 if not file.allows(line, "reference"):
                     yield Problem(file.path, line, "a coroutine takes its parameters by value")
-
-
-def guarded_arguments(operands: str) -> str:
-    """What is in parentheses within the operands at the start of the text, unless an operand awaits by itself."""
-    depth = 0
-    found = ""
-    for position, character in enumerate(operands):
-        depth += (character in "({") - (character in ")}")
-        if depth < 0 or (depth == 0 and character == ","):
-            break
-        if operands.startswith("co_await", position):
-            return ""
-        found += character if depth > 0 else " "
-    return found
-
-
-def check_conditions(tree: Tree) -> Iterator[Problem]:
-    for file in tree.cpp:
-        start = 0
-        for end in STATEMENT_END.finditer(file.code):
-            statement = file.code[start:end.start()]
-            for condition in CONDITION.finditer(statement) if "co_await" in statement else ():
-                before = statement[:condition.start()]
-                if "co_await" not in before and re.search(r"\b(if|while) \(", before):
-                    continue
-                arguments = guarded_arguments(statement[condition.end():])
-                tested = re.findall(r"(\w+)(?:\.has_value\(\))?(?:$|\s&&|\s\|\|)", before.rstrip())
-                if "std::move(" in arguments or any("".join(name) in tested for name in UNWRAPPED.findall(arguments)):
-                    yield Problem(file.path, line_of(file.code, start + condition.end()),
-                                  "GCC ignores this condition for the arguments; choose in a statement of its own")
-            start = end.end()

@@ -49,19 +49,5 @@ class ParametersTest(unittest.TestCase):
             self.assertEqual(lines(coroutines.check_parameters, "\n" + code), [2], code)
 
 
-class ConditionsTest(unittest.TestCase):
-    def test_arguments_that_need_their_condition_are_found(self):
-        for code in ["co_await (ended ? end() : decode(*std::move(piece)));", "co_await f(a ? g(*a) : b);",
-                     "co_await (a ? g() : fail(a.error()));", "co_await f(a && g(a->name));",
-                     "n = (a ? g(*a) : 0) + co_await f();"]:
-            self.assertEqual(lines(coroutines.check_conditions, "\n" + code), [2], code)
-
-    def test_other_conditions_pass(self):
-        for code in ["co_await f(a ? *a : b, g(*a));", "x = a ? co_await f(*a) : 0;", "x = a ? f(*a) : 0;",
-                     "if (a && g(*a)) co_await f();", "co_await (a ? f(*b) : g(b->c));",
-                     "co_await run([&] { return a ? f(*a) : 0; });"]:
-            self.assertEqual(lines(coroutines.check_conditions, code), [], code)
-
-
 if __name__ == "__main__":
     unittest.main()

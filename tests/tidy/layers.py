@@ -238,5 +238,5 @@ def check_headers_are_used(tree):
     by_build = re.compile(r"(?:<(?=cmake/)|-include )([\w/]+\.h)")
     included |= {path for file in tree.ending(".cmake") for path in by_build.findall(file.text)}
     for file in tree.ending(".h"):
-        if file.path not in included and not file.path.startswith("tests/install/"):
+        if file.path not in included and not file.path.startswith(("tests/install/", "tests/awaits/")):
             yield Problem(file.path, 1, "no file includes this header")

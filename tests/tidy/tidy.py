@@ -20,7 +20,7 @@ CHECKS = {
     "header_samples": [samples.check_header_samples],
     "sizes": [sizes.check_file_length, sizes.check_line_length, sizes.check_function_length],
     "banned_calls": [calls.check_banned_calls, calls.check_one_harness],
-    "coroutines": [coroutines.check_lambda_captures, coroutines.check_parameters, coroutines.check_conditions],
+    "coroutines": [coroutines.check_lambda_captures, coroutines.check_parameters],
     "markers": [calls.check_markers],
     "tests_run": [calls.check_tests_run],
     "names": [calls.check_names, calls.check_heads],

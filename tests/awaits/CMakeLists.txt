@@ -1,0 +1,10 @@
+# skerry-check-awaits, against what GCC and clang make of the same statements. It needs both, whichever builds Skerry.
+set(python ${SKERRY_IN_BACKGROUND} ${Python3_EXECUTABLE} -B)
+set(check $<TARGET_FILE:skerry-check-awaits>)
+add_test(NAME awaits.command_test.py COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/command_test.py ${check} g++)
+if(NOT SKERRY_SANITIZE)
+  set(compare ${python} ${CMAKE_CURRENT_SOURCE_DIR}/compare_test.py ${check} g++ clang++-22)
+  add_test(NAME awaits.compare_test.py COMMAND ${compare})
+  add_test(NAME awaits.all_forms COMMAND ${compare} --long)
+  set_tests_properties(awaits.all_forms PROPERTIES TIMEOUT 1800 LABELS conformance)
+endif()
