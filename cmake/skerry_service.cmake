@@ -2,13 +2,13 @@
 #   [DEPS target ...] [TEST_DEPS target ...] [NO_PRECOMPILED_HEADER])
 #
 # One service of a project: the library NAME_lib and the program NAME. With BUILD_TESTING, also the tests NAME_test,
-# NAME_sql and, with clang, NAME_lifetimes. With CHECK_LIFETIMES, the library itself is compiled with
+# NAME_sql and NAME_lifetimes. With CHECK_LIFETIMES, the library itself is compiled with
 # skerry_check_lifetimes(). All targets get skerry_add_checks().
 #
 # The files are in DIRECTORY, or else in the current source directory. The folder of MAIN and the project's root are on
-# the include path. DEPS and TEST_DEPS are libraries besides skerry::service and skerry::testing_service. In clang's
-# debug builds, all services share a precompiled header, which can hide a missing include from all but the lifetime
-# test and the release build.
+# the include path. DEPS and TEST_DEPS are libraries besides skerry::service and skerry::testing_service. In debug
+# builds, all services share a precompiled header, which can hide a missing include from all but the lifetime test and
+# the release build.
 #
 #   skerry_add_service(mailer DIRECTORY services/mailer MAIN main.cc SOURCES service.cc DEPS greeter_api)
 
@@ -29,12 +29,14 @@ function(skerry_add_service name)
 
   add_library(${name}_lib STATIC ${arg_SOURCES})
   target_include_directories(${name}_lib PUBLIC ${own_headers} ${PROJECT_SOURCE_DIR})
-  target_compile_options(${name}_lib PRIVATE -Wall -Wextra -Wno-missing-field-initializers)
+  target_compile_options(${name}_lib PRIVATE -Wall -Wextra -Wno-missing-field-initializers
+    # GCC reports the frame of any coroutine that holds a lambda, and the error of a Result that an awaiter moves.
+    "$<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-subobject-linkage;-Wno-maybe-uninitialized>")
   target_link_libraries(${name}_lib PUBLIC ${arg_DEPS} skerry::service)
   add_executable(${name} ${arg_MAIN})
   target_link_libraries(${name} PRIVATE ${name}_lib)
   set(targets ${name})
-  if(CHECK_LIFETIMES)
+  if(CHECK_LIFETIMES AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     skerry_check_lifetimes(${name}_lib)
   else()
     list(APPEND targets ${name}_lib)
@@ -65,15 +67,13 @@ function(skerry_add_service name)
   endforeach()
 
   # These calls wait for the end of the directory, so that they see what the project adds to the targets.
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    if(BUILD_TESTING)
-      cmake_language(EVAL CODE "cmake_language(DEFER CALL _skerry_add_lifetimes_test ${name})")
-    endif()
-    if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT arg_NO_PRECOMPILED_HEADER)
-      foreach(target IN LISTS targets)
-        cmake_language(EVAL CODE "cmake_language(DEFER CALL _skerry_share_precompiled_header ${target})")
-      endforeach()
-    endif()
+  if(BUILD_TESTING)
+    cmake_language(EVAL CODE "cmake_language(DEFER CALL skerry_add_lifetimes_test ${name}_lifetimes ${name}_lib)")
+  endif()
+  if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT arg_NO_PRECOMPILED_HEADER)
+    foreach(target IN LISTS targets)
+      cmake_language(EVAL CODE "cmake_language(DEFER CALL _skerry_share_precompiled_header ${target})")
+    endforeach()
   endif()
 endfunction()
 
@@ -98,7 +98,7 @@ function(skerry_add_simulation)
       SKERRY_REGRESSIONS_FILE="${PROJECT_SOURCE_DIR}/simulation.seeds")
     skerry_add_checks(system_simulation)
     add_test(NAME simulation COMMAND system_simulation)
-    if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_BUILD_TYPE STREQUAL "Debug")
+    if(CMAKE_BUILD_TYPE STREQUAL "Debug")
       cmake_language(DEFER CALL _skerry_share_precompiled_header system_simulation)
     endif()
   endif()
@@ -111,36 +111,11 @@ endfunction()
 # Makes a dropped Result and a forgotten co_await or co_return errors in the target's own sources. Programs that link
 # the target lose the code, data and shared libraries that nothing refers to.
 function(skerry_add_checks target)
-  get_property(has_checks TARGET ${target} PROPERTY SKERRY_HAS_CHECKS)
-  if(has_checks)
-    return()
-  endif()
-  set_property(TARGET ${target} PROPERTY SKERRY_HAS_CHECKS ON)
-
-  # The instantiation that nodiscard_result.h declares. It has to come from the project's compiler.
-  set(library skerry_checked_result)
-  if(NOT TARGET ${library})
-    set(source ${CMAKE_BINARY_DIR}/generated/${library}.cc)
-    file(CONFIGURE OUTPUT ${source} CONTENT [[
-#include "skerry/base/result.h"
-template class std::expected<void, skerry::Error>;
-]])
-    add_library(${library} STATIC EXCLUDE_FROM_ALL ${source})
-    target_link_libraries(${library} PUBLIC skerry::base)
-    set_target_properties(${library} PROPERTIES EXPORT_COMPILE_COMMANDS OFF POSITION_INDEPENDENT_CODE ON)
-    target_link_options(${library} INTERFACE LINKER:--gc-sections,--as-needed)
-  endif()
-  # target_link_libraries would bind the project to one of its two signatures.
-  set_property(TARGET ${target} APPEND PROPERTY LINK_LIBRARIES ${library})
-  set_property(TARGET ${target} APPEND PROPERTY INTERFACE_LINK_LIBRARIES ${library})
-  # The lifetime check includes the header itself, after its pragma, where it finds this definition.
-  target_compile_definitions(${target} PRIVATE SKERRY_HAS_CHECKS)
-  set(needs_header "$<AND:$<COMPILE_LANGUAGE:CXX>,$<NOT:$<BOOL:$<TARGET_PROPERTY:SKERRY_CHECKS_LIFETIMES>>>>")
+  target_link_options(${target} PUBLIC LINKER:--gc-sections,--as-needed)
   target_compile_options(${target} PRIVATE
     "$<$<COMPILE_LANGUAGE:CXX>:-Werror=return-type;-Werror=unused-result;-Werror=unused-value>"
     # For a stored Task. With NDEBUG, this would also refuse a variable that only an assert() reads.
-    "$<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CONFIG:Debug>>:-Werror=unused-variable;-Wno-error=unused-const-variable>"
-    "$<${needs_header}:SHELL:-include skerry/base/internal/nodiscard_result.h>")
+    "$<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CONFIG:Debug>>:-Werror=unused-variable;-Wno-error=unused-const-variable>")
 endfunction()
 
 # Projects of release 0.3 write this, and EDITION in the functions above.
@@ -218,20 +193,8 @@ function(_skerry_copy_target copy original)
   add_dependencies(${copy} ${original})
 endfunction()
 
-# The test compiles the service once more, and fails if a task refers to a temporary or to a local variable.
-function(_skerry_add_lifetimes_test name)
-  set(check ${name}_lifetimes)
-  _skerry_copy_target(${check} ${name}_lib)
-  target_compile_options(${check} PRIVATE -Werror=dangling -Werror=return-stack-address)
-  set_target_properties(${check} PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
-  skerry_check_lifetimes(${check})
-  add_test(NAME ${check} COMMAND ${CMAKE_COMMAND} --build ${CMAKE_BINARY_DIR} --target ${check})
-  # `ctest --parallel` must not run two builds in one folder.
-  set_tests_properties(${check} PROPERTIES RESOURCE_LOCK skerry_build_folder)
-endfunction()
-
 function(_skerry_share_precompiled_header target)
-  # Clang refuses a header that was precompiled for another language or kind of code.
+  # Compilers refuse a header that was precompiled for another language or kind of code.
   foreach(property DISABLE_PRECOMPILE_HEADERS PRECOMPILE_HEADERS PRECOMPILE_HEADERS_REUSE_FROM
       POSITION_INDEPENDENT_CODE)
     get_target_property(value ${target} ${property})
@@ -258,7 +221,7 @@ function(_skerry_share_precompiled_header target)
     # Many libraries pass this option on to their users, and the header must agree with them.
     target_compile_options(${shared} PRIVATE -pthread)
   endif()
-  # clang-tidy cannot read the precompiled header of another clang version, so tools get the commands of a copy.
+  # clang-tidy cannot read the precompiled header of another compiler, so tools get the commands of a copy.
   if(CMAKE_EXPORT_COMPILE_COMMANDS)
     _skerry_copy_target(${target}_for_tools ${target})
     set_target_properties(${target} PROPERTIES EXPORT_COMPILE_COMMANDS OFF)

@@ -6,7 +6,7 @@ if(NOT SKERRY_SANITIZE)
   add_test(NAME install.install_test.py COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/install_test.py
     ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER})
   add_test(NAME install.new_test.py COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/new_test.py
-    ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER})
+    ${PROJECT_BINARY_DIR} g++)
   set_tests_properties(install.new_test.py PROPERTIES TIMEOUT 900 LABELS "conformance;long"
     SKERRY_NEEDS skerry_installable)
   set_tests_properties(install.install_test.py PROPERTIES TIMEOUT 600 SKERRY_NEEDS skerry_installable)

@@ -64,9 +64,14 @@ void without_co_await() { without_co_return(); }
 void dropped() { Error::permission_denied("no"); }
 Result<int> user_of_request();
 void unchecked() { user_of_request(); }
+Task<> unawaited() { co_await without_co_return().result(); }
 struct Half { int a, b; };
 BOOST_DESCRIBE_STRUCT(Half, (), (a))
 std::string half() { return to_json(Half{}); }
+"""
+MISCOMPILED = """
+Task<int> remove_all();
+Task<int> clean_up(bool dry_run) { co_return dry_run ? 0 : co_await remove_all(); }
 """
 FINISHED_TASK_TEST = """
 #include "skerry/async/runtime.h"
@@ -150,6 +155,15 @@ class Projects(unittest.TestCase):
 
 
 class NewTest(Projects):
+    def errors_with(self, code: str) -> str:
+        project = self.folder / "my-http"
+        source = project / "src/service.cc"
+        self.addCleanup(source.write_text, source.read_text())
+        source.write_text(source.read_text() + code)
+        with self.assertRaises(AssertionError) as failure:
+            self.command(project, "cmake", "--build", "--preset", "debug", "--target", "my-http_lib")
+        return str(failure.exception)
+
     def test_events_have_their_sql_checked(self):
         project = self.folder / "my-events"
         check = ("cmake", "--build", "--preset", "debug", "--target", "my-events_sql")
@@ -219,7 +233,6 @@ class NewTest(Projects):
         for output in ("Generating C++", "no work to do"):
             self.assertIn(output, self.command(project / "build/debug", "ninja", "generated/spaced_api/api.pb.h"))
 
-    @unittest.skipUnless("clang" in COMPILER, "needs clang")  # tidy: allow(skip) GCC gets no precompiled header
     def test_services_share_one_precompiled_header_that_tools_do_not_see(self) -> None:
         self.command(self.folder, "skerry", "new", "one")
         project = self.folder / "one"
@@ -228,12 +241,11 @@ class NewTest(Projects):
         replace_in(project / "CMakeLists.txt", "(plain ", "(plain NO_PRECOMPILED_HEADER ")
         self.command(project, *CONFIGURE)
         commands = self.command(project / "build/debug", "ninja", "-t", "commands", "one", "two", "plain")
-        self.assertEqual((commands.count("-emit-pch"), commands.count("_test.cc")), (1, 0))
-        self.assertRegex(commands, "(?s)-include-pch[^\n]*src/service.cc.*-include-pch[^\n]*two/service.cc")
-        self.assertNotRegex(commands, "-include-pch.*services/plain")
+        self.assertEqual((commands.count("-x c++-header"), commands.count("_test.cc")), (1, 0))
+        self.assertRegex(commands, "(?s)cmake_pch[^\n]*src/service.cc.*cmake_pch[^\n]*two/service.cc")
+        self.assertNotRegex(commands, "cmake_pch.*services/plain")
         self.assertNotIn("cmake_pch", (project / "build/debug/compile_commands.json").read_text())
 
-    @unittest.skipUnless("clang" in COMPILER, "needs clang")  # tidy: allow(skip) GCC has no such check
     def test_the_tests_find_a_handler_whose_task_outlives_its_parameter(self) -> None:
         self.command(self.folder, "skerry", "new", "dangling")
         project = self.folder / "dangling"
@@ -248,17 +260,26 @@ class NewTest(Projects):
         dangles = "error: .*stack memory associated with parameter"
         with self.assertRaisesRegex(AssertionError, f"(?s){dangles} 'person'.*{dangles} 'other'"):
             self.command(project, "ctest", "--preset", "debug", "-R", "lifetimes")
+        self.command(project, *CONFIGURE_CACHED, "-DSKERRY_CLANG=OFF")
+        with self.assertRaisesRegex(AssertionError, "apt-get install clang-22"):
+            self.command(project, "ctest", "--preset", "debug", "-R", "lifetimes")
 
     def test_the_build_stops_at_everyday_mistakes(self) -> None:
-        project = self.folder / "my-http"
-        source = project / "src/service.cc"
-        self.addCleanup(source.write_text, source.read_text())
-        source.write_text(source.read_text() + MISTAKES)
-        with self.assertRaises(AssertionError) as failure:
-            self.command(project, "cmake", "--build", "--preset", "debug", "--target", "my-http_lib")
-        self.assertEqual(str(failure.exception).count("error: ignoring return"), 3, failure.exception)
-        self.assertRegex(str(failure.exception), "error: .*return-type")
-        self.assertRegex(str(failure.exception), "error: .*lacks a member")
+        errors = self.errors_with(MISTAKES)
+        self.assertEqual(errors.count("error: ignoring return"), 3, errors)
+        for error in ("return-type", "lacks a member", "without co_return", "this Result is dropped"):
+            self.assertRegex(errors, f"error: .*{error}")
+
+    def test_the_build_stops_at_what_gcc_would_compile_wrongly(self) -> None:
+        self.assertRegex(self.errors_with(MISCOMPILED), r"service.cc:\d+: error: GCC may run this co_await")
+
+    def test_clang_builds_a_project_too(self) -> None:
+        self.command(self.folder, "skerry", "new", "by-clang")
+        project = self.folder / "by-clang"
+        self.command(project, *CONFIGURE, f"--toolchain={Path(__file__).resolve().parents[2] / 'cmake/clang.cmake'}")
+        self.command(project, "cmake", "--build", "--preset", "debug", "--target", "by-clang_test")
+        tests = self.command(project, "ctest", "--preset", "debug", "-R", "_test|_lifetimes")
+        self.assertRegex(tests, r"100% tests passed.* out of 2\n")
 
     @long_form
     def test_the_test_preset_passes_and_finds_the_use_of_a_finished_task(self) -> None:

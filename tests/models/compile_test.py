@@ -101,14 +101,10 @@ class Compile(unittest.TestCase):
         text = """skerry::Result<int> user(); skerry::Result<> check();
             void f() {
               user();
-            #ifdef __clang__
               check();
-            #else
-              user();
-            #endif
               (void)check();
             }"""
-        result = compile_program(["base/internal/nodiscard_result.h"], text)
+        result = compile_program(["base/result.h"], text)
         self.assertEqual(result.stderr.count("[-Wunused-result]"), 2, result.stderr)
 
     def test_without_the_model_header_its_names_belong_to_the_program(self) -> None:

@@ -4,7 +4,7 @@ if(NOT SKERRY_SANITIZE)
   foreach(suite IN ITEMS ThirdProject FourthProject)
     add_test(NAME conformance.compat.${suite}
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/builds_test.py
-        ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER} ${suite})
+        ${PROJECT_BINARY_DIR} g++ ${suite})
     skerry_long_tests(conformance.compat.${suite})
     set_tests_properties(conformance.compat.${suite} PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77
       ENVIRONMENT PYTHONPATH=${tests}/compat:${tests}/e2e:${tests}/install SKERRY_NEEDS skerry_installable)
