@@ -53,7 +53,8 @@ struct Run {
 Task<> call_repeatedly(redis::Client client, Run* run, std::size_t caller) {
   const std::string& key = run->keys[caller];
   for (bool sets = true; !run->is_over(); sets = !sets) {
-    const redis::Reply reply = co_await (sets ? client.call("SET", key, run->value) : client.call("GET", key));
+    auto call = sets ? client.call("SET", key, run->value) : client.call("GET", key);
+    const redis::Reply reply = co_await std::move(call);
     run->check(sets, reply.text());
     if (caller == 0) run->end_round();
   }

@@ -21,8 +21,8 @@ Task<std::string> call_dashboard(DashboardArguments arguments, std::string metho
   const DashboardTarget dashboard = co_await dashboard_of(arguments, arguments.dashboard);
   const bool has_body = !json.empty();
   http::Request request = co_await http::request_to(std::move(method), dashboard.url + target, std::move(json));
-  co_await request.headers.set("x-skerry-actor",
-                               http::percent_encode(arguments.actor.empty() ? ctl_actor() : arguments.actor));
+  const std::string actor = arguments.actor.empty() ? ctl_actor() : arguments.actor;
+  co_await request.headers.set("x-skerry-actor", http::percent_encode(actor));
   co_await request.headers.set("accept", "application/json");
   if (has_body) co_await request.headers.set("content-type", "application/json");
   if (!dashboard.token.empty()) co_await request.headers.set("authorization", "Bearer " + dashboard.token);

@@ -80,9 +80,10 @@ Task<> ReleaseClient::follow(std::string* json, Following what, bool waits) cons
   if (is_as_asked && !rollout.rollback_failure) co_return;
   if (!rollout.last_lines.empty()) show_progress("Its last lines:");
   for (const std::string& line : rollout.last_lines) show_progress("    " + line);
+  const std::string rollback_failure = rollout.rollback_failure ? "; " + *rollout.rollback_failure : "";
   co_await Error::aborted("release {} of {} {} rolled back: {}{}", rollout.to, service,
                           rollout.phase == Phase::kRolledBack ? "was" : "could not be", rollout.reason,
-                          rollout.rollback_failure ? "; " + *rollout.rollback_failure : "");
+                          rollback_failure);
 }
 
 }  // namespace skerry::platform

@@ -128,7 +128,8 @@ Task<> Fleet::release(ReleaseRequest request, std::filesystem::path program, std
           done.error().message());
     }
     const Result<> returned = co_await return_others(host).result();
-    co_await Error::aborted("{}{}", done.error().message(), returned ? "" : "; " + returned.error().message());
+    const std::string return_failure = returned ? "" : "; " + returned.error().message();
+    co_await Error::aborted("{}{}", done.error().message(), return_failure);
   }
   if (!due.empty()) co_await confirm_release();
   warn_of_differences();

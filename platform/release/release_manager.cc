@@ -518,7 +518,7 @@ Task<Ledger> ReleaseManager::store(SupervisedService* service, Ledger ledger, Re
   const RunningProcesses processes = processes_of(*service);
   const Release wanted{
       .source = request->source, .time = dashboard::format_time(system_now()), .actor = std::move(actor)};
-  const OwnProgram own{plan.own_program, co_await own_checksum(&entry_of(ledger.status.service))};
+  const OwnProgram own{.path = plan.own_program, .sha256 = co_await own_checksum(&entry_of(ledger.status.service))};
   const ProcessOptions program = co_await blocking([&]() -> Result<ProcessOptions> {
     if (Result<> stored = store_release(context_.data, plan, processes, *request, wanted, ledger); !stored)
       return fail(std::move(stored));

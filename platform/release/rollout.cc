@@ -285,7 +285,11 @@ Task<> Rollout::take_over() {
   const bool is_alone = context_.supervisor.settings()->options.host_address.empty();
   note(fmt::format("release {} gets all requests and events{}, and release {} has stopped", target_.number,
                    is_alone ? "" : " of this host", origin_.number));
-  co_await (compares() ? race(observer_.watch_silence(), hold()) : hold());
+  if (compares()) {
+    co_await race(observer_.watch_silence(), hold());
+  } else {
+    co_await hold();
+  }
 }
 
 Task<> Rollout::hold() {

@@ -97,7 +97,8 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, ProjectFile project) {
   config::internal::BusOptions bus;
   bus.amqp = process_variable("SKERRY_AMQP").value_or("");
   if (!command.kafka.empty() && command.kafka != "none") {
-    const skerry::kafka::ConnectionOptions broker{command.kafka, "gateway", co_await skerry::kafka::load_properties()};
+    const auto properties = co_await skerry::kafka::load_properties();
+    const skerry::kafka::ConnectionOptions broker{command.kafka, "gateway", properties};
     options.base.settings.set(make_event_sink(Live(broker)));
     bus.kafka = broker.brokers;
     bus.kafka_properties = broker.properties;

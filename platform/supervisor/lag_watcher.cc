@@ -47,7 +47,8 @@ Task<> LagWatcher::run(skerry::kafka::ConnectionOptions connection, Event* stop)
 
 Task<> LagWatcher::keep_polling() {
   for (std::uint64_t polls = 0;; ++polls) {
-    const Result<> polled = co_await poll(polls % kPollsPerRefresh == 0 || !error_.empty()).result();
+    const bool refreshes = polls % kPollsPerRefresh == 0 || !error_.empty();
+    const Result<> polled = co_await poll(refreshes).result();
     error_ = polled ? "" : polled.error().message();
     co_await skerry::internal::pause_between_rounds(interval_);
   }

@@ -85,8 +85,9 @@ Task<> ApiKeyAuthenticator::follow(std::shared_ptr<etcd::Client> registry) {
 }
 
 Task<IdentityPtr> ApiKeyAuthenticator::authenticate(Credentials credentials) {
-  const std::string_view key =
-      co_await (header_ == "authorization" ? credentials.authorization("bearer") : credentials.header(header_));
+  Result<std::string_view> sent =
+      header_ == "authorization" ? credentials.authorization("bearer") : credentials.header(header_);
+  const std::string_view key = co_await std::move(sent);
   if (key.empty()) co_return IdentityPtr();
   if (!key.starts_with(kKeyMarker)) co_return Error::unauthenticated("the API key is malformed");
   if (!loaded_.is_set()) {

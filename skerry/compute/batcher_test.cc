@@ -105,7 +105,8 @@ Task<> call_from_all_workers(Batcher<int, int> echo, int rounds) {
     for (int caller = 0; caller < 24; ++caller) {
       scope.go_on(Runtime::current().least_loaded(), [&, caller]() -> Task<> {
         for (int n = caller * rounds; n < (caller + 1) * rounds; ++n) {
-          const Result<int> answer = co_await with_timeout(caller % 2 == 0 ? 1h : 50us * (n % 40), echo(n)).result();
+          const auto patience = caller % 2 == 0 ? 1h : 50us * (n % 40);
+          const Result<int> answer = co_await with_timeout(patience, echo(n)).result();
           EXPECT_TRUE(answer ? *answer == n : caller % 2 == 1);
         }
       });

@@ -162,7 +162,8 @@ class ActiveChecker {
       if (beat && (seen ? revision != *seen : check.recorded.reason.empty())) {
         last = steady_now();
         const bool healthy = beat->value.empty();
-        co_await record(check, healthy, healthy ? "TTL passed" : "TTL failed, as the instance reports: " + beat->value);
+        const std::string reason = healthy ? "TTL passed" : "TTL failed, as the instance reports: " + beat->value;
+        co_await record(check, healthy, reason);
       } else if (asked - last > ttl) {
         co_await record(check, false, fmt::format("TTL failed: no heartbeat for {} ms", ttl.count()));
       }

@@ -61,8 +61,9 @@ void Registrar::set_state(const Result<>& state) {
 
 Task<> Registrar::run(Live<Instance> instance) {
   co_await instance.get()->validate();
+  const auto drained = options_.drain_on_exit ? std::optional(instance) : std::nullopt;
   co_await with(
-      RegistrationLease{.client = client_, .instance = options_.drain_on_exit ? std::optional(instance) : std::nullopt},
+      RegistrationLease{.client = client_, .instance = drained},
       [&](RegistrationLease& held) { return register_repeatedly(instance, held.lease); },
       options_.session.revoke_timeout);
 }

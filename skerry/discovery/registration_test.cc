@@ -61,7 +61,7 @@ TEST(Registration, a_registered_instance_is_found_and_a_stopped_one_is_gone) {
   fixture.run([&](Scope& scope) -> Task<> {
     Directory directory(fixture.client);
     const Live<Endpoints> orders = directory.endpoints("order");
-    co_await with_scope([&](Scope& inner) -> Task<> {
+    (void)co_await with_scope([&](Scope& inner) -> Task<> {
       inner.go([&] { return directory.run(); });
       co_await directory.ready();
       EXPECT_EQ(count_of(orders), 0U);

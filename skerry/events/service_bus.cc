@@ -79,7 +79,8 @@ Task<bool> ServiceBus::cancel(sql::Transaction& tx, std::string schedule_name) {
 
 Task<> ServiceBus::store(sql::Transaction& tx, Result<OutgoingEvent> event) {
   co_await check_database();
-  co_await outbox().publish(tx, co_await std::move(event));
+  OutgoingEvent outgoing = co_await std::move(event);
+  co_await outbox().publish(tx, std::move(outgoing));
 }
 
 Task<> ServiceBus::send(Result<OutgoingEvent> event) {

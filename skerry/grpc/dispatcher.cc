@@ -136,7 +136,8 @@ Task<> Dispatcher::run(Entry entry, std::shared_ptr<ServerCall> call, Task<> met
   record.finish(result);
   if (!result && served.is_local()) http::internal::RefusedCalls::note(http_status(result.error().code()));
   // A panic is logged already.
-  if (!result) co_await (panic ? result.error() : visible_error(result.error()));
+  if (!result && panic) co_await result.error();
+  if (!result) co_await visible_error(result.error());
 }
 
 }  // namespace skerry::grpc

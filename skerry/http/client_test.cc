@@ -27,7 +27,8 @@ Task<Response> mirror(Request request) {
   Response response(200);
   co_await response.headers.add("x-method", request.method);
   co_await response.headers.add("x-target", request.target);
-  co_await response.headers.add("x-length", request.body.size() ? std::to_string(*request.body.size()) : "unknown");
+  const std::string length = request.body.size() ? std::to_string(*request.body.size()) : "unknown";
+  co_await response.headers.add("x-length", length);
   for (const auto [name, value] : request.headers) {
     if (name.starts_with("x-")) co_await response.headers.add(std::string(name) + "-back", value);
   }

@@ -52,7 +52,11 @@ TEST_P(WebSocketMessages, round_trip_unchanged) {
     for (const std::size_t size : {0, 5, 200, 300, 70'000, 1'000'000}) {
       while (pattern.size() < size) pattern.append(std::to_string(pattern.size() * 7919));
       const WebSocketMessage sent{.data = pattern.substr(0, size), .is_text = size % 200 != 0};
-      co_await (sent.is_text ? socket.send(sent.data) : socket.send_binary(sent.data));
+      if (sent.is_text) {
+        co_await socket.send(sent.data);
+      } else {
+        co_await socket.send_binary(sent.data);
+      }
       const std::optional<WebSocketMessage> received = co_await socket.receive();
       EXPECT_TRUE(received == sent) << size;
     }

@@ -46,7 +46,9 @@ class Idempotent : public ::testing::Test {
   void run(const IdempotencyOptions& options, const std::function<Task<>()>& body) {
     Runtime runtime({.workers = 1});
     const Result<> ran = runtime.run([&]() -> Task<> {
-      const std::array connections{co_await databases.open("shop"), co_await databases.open("shop")};
+      auto first = co_await databases.open("shop");
+      auto second = co_await databases.open("shop");
+      const std::array connections{std::move(first), std::move(second)};
       db = connections[0].get();
       for (const std::size_t i : {0U, 1U}) {
         instances[i].route("*", "/{path}", [this](Request request) { return pay(std::move(request)); },

@@ -9,7 +9,8 @@
 //   while (std::optional<kafka::Incoming> incoming = co_await consumer->receive()) {
 //     if (auto* record = std::get_if<kafka::Record>(&*incoming)) {
 //       co_await handle(*record);
-//       co_await consumer->commit({{record->where(), record->offset + 1}});
+//       const std::int64_t next = record->offset + 1;
+//       co_await consumer->commit({{record->where(), next}});
 //     } else if (auto* revoked = std::get_if<kafka::Revoked>(&*incoming)) {
 //       consumer->confirm(*revoked);   // after the handlers of these partitions have finished and committed
 //     }

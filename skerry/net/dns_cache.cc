@@ -46,7 +46,8 @@ DnsCache::~DnsCache() = default;
 
 Task<Addresses> DnsCache::look_up(std::shared_ptr<State> state, HostPort target) {
   const auto& ask = state->options.look_up;
-  Result<Addresses> answer = co_await (ask ? ask(target) : net::resolve(target)).result();
+  Task<Addresses> asking = ask ? ask(target) : net::resolve(target);
+  Result<Addresses> answer = co_await std::move(asking).result();
   state->keep(target, answer);
   co_return co_await std::move(answer);
 }

@@ -91,8 +91,8 @@ TEST(HappyEyeballs, returns_the_last_error_when_all_attempts_fail) {
       EXPECT_EQ(refused.error().code(), Code::kUnavailable);
     }
     hosts.simulation.network().isolate(hosts.broken);
-    const auto late =
-        co_await with_timeout(1s, connect_any({hosts.broken.address(80), hosts.broken.address(81)})).result();
+    const std::vector<Address> isolated{hosts.broken.address(80), hosts.broken.address(81)};
+    const auto late = co_await with_timeout(1s, connect_any(isolated)).result();
     EXPECT_FALSE(late);
     if (!late) {
       EXPECT_EQ(late.error().code(), Code::kDeadlineExceeded);

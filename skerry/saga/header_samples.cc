@@ -99,7 +99,8 @@ Task<> reply(std::shared_ptr<Runner> sagas, sql::Transaction& tx, Message paid, 
   // In the reply's event handler, using the handler's transaction:
   co_await sagas->reply(tx, paid.key(), saga::Reply::done());
 
-  co_await sagas->reply(tx, event.key(), event.paid() ? Reply::done() : Reply::refused(event.reason()));
+  const Reply reply = event.paid() ? Reply::done() : Reply::refused(event.reason());
+  co_await sagas->reply(tx, event.key(), reply);
 }
 
 Task<> participate(Barrier& barrier, sql::Transaction& tx, Stock& stock, events::Outbox& outbox, Message command) {

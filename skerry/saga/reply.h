@@ -2,7 +2,8 @@
 //
 // Reply is the outcome of a step or compensation, as reported by the service that did the work.
 //
-//   co_await sagas->reply(tx, event.key(), event.paid() ? Reply::done() : Reply::refused(event.reason()));
+//   const Reply reply = event.paid() ? Reply::done() : Reply::refused(event.reason());
+//   co_await sagas->reply(tx, event.key(), reply);
 #pragma once
 
 #include <cstdint>

@@ -206,7 +206,8 @@ TEST_F(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_
       app->server_options().tls = net::TlsServer::make({.certificates = {issuer->issue({})}}).value();
       const bool is_trusted = issuer == (!is_listed ? &known : &own);
       run([&]() -> Task<> {
-        const auto response = co_await app->http_client().get("https://" + app->address() + "/health").result();
+        const std::string url = "https://" + app->address() + "/health";
+        const auto response = co_await app->http_client().get(url).result();
         EXPECT_EQ(response.has_value(), is_trusted);
         EXPECT_EQ(!response && response.error().to_string().contains("--tls-ca"), !is_trusted && !is_listed);
         const auto echoed = co_await app->client<testing::EchoService>(app->address())->Echo({}).result();

@@ -157,8 +157,8 @@ TEST(Service, applies_custom_limits) {
   int status = 0;
   app.background("call", [&]() -> Task<> {
     http::Request request({.method = "POST", .authority = "localhost"}, http::Body("more than ten bytes"));
-    const http::Response response =
-        co_await app.http_client().send(std::move(request), co_await net::HostPort::parse(address));
+    const net::HostPort server = co_await net::HostPort::parse(address);
+    const http::Response response = co_await app.http_client().send(std::move(request), server);
     status = response.status;
     ask_to_stop();
   });
@@ -426,8 +426,8 @@ TEST(Service, serves_and_calls_over_tls_by_options) {
   std::string answer;
   app.background("call", [&]() -> Task<> {
     http::Request request({.target = "/who", .authority = "localhost", .scheme = "https"});
-    http::Response response =
-        co_await app.http_client().send(std::move(request), co_await net::HostPort::parse(address));
+    const net::HostPort server = co_await net::HostPort::parse(address);
+    http::Response response = co_await app.http_client().send(std::move(request), server);
     answer = co_await response.body.read_all(100);
     ask_to_stop();
   });

@@ -207,7 +207,8 @@ TEST_F(DifferentialOnPostgres, the_common_subset_gives_the_same_results_as_on_sq
       const auto run_on = [&](Executor& db) { return effect_of(db, query, generator.sql(), i % 3 == 0); };
       std::vector<std::string> outcomes;
       for (Database* db : engines) {
-        const Result<std::string> effect = co_await (i % 2 == 0 ? run_on(*db) : db->transaction(run_on)).result();
+        Task<std::string> running = i % 2 == 0 ? run_on(*db) : db->transaction(run_on);
+        const Result<std::string> effect = co_await std::move(running).result();
         outcomes.push_back(effect ? *effect : std::string(code_name(effect.error().code())));
         EXPECT_TRUE(effect || effect.error().message().contains("constraint")) << effect.error().to_string() << '\n'
                                                                                << where;

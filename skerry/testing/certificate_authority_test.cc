@@ -14,8 +14,8 @@ using net::testing::tls_pair;
 TEST(CertificateAuthority, issues_certificates_for_mutual_tls) {
   run_tls([]() -> Task<> {
     const skerry::testing::CertificateAuthority authority;
-    auto server =
-        co_await net::TlsServer::make({.certificates = {authority.issue({})}, .client_ca = authority.certificate()});
+    const auto issued = authority.issue({});
+    auto server = co_await net::TlsServer::make({.certificates = {issued}, .client_ca = authority.certificate()});
     net::TlsCertificate billing = authority.issue({.common_name = "billing", .names = {"spiffe://shop/billing"}});
     auto client = co_await net::TlsClient::make({.ca = authority.certificate(), .certificate = billing});
 

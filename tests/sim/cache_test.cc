@@ -126,7 +126,8 @@ class Race {
       co_await sleep(up_to(kMaxDelay));
       UntypedCache& cache = *caches_[random_below(caches_.size())];
       Task<> action = random_below(12) == 0 ? write(cache) : read(cache);
-      (void)co_await with_timeout(random_below(10) == 0 ? up_to(10ms) : milliseconds(1h), std::move(action)).result();
+      const auto patience = random_below(10) == 0 ? up_to(10ms) : milliseconds(1h);
+      (void)co_await with_timeout(patience, std::move(action)).result();
     }
   }
 

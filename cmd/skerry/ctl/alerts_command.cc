@@ -154,8 +154,8 @@ Task<std::string> add_silence(AlertArguments arguments) {
   Result<std::chrono::milliseconds> duration = platform::parse_duration_setting(arguments.duration);
   if (!duration) co_return std::move(duration).error().annotate("--duration");
   const auto now = std::chrono::floor<std::chrono::milliseconds>(system_now());
-  const NewSilence silence{co_await platform::collector::parse_silence_matchers(arguments.words),
-                           platform::time_text(now), platform::time_text(now + *duration),
+  auto matchers = co_await platform::collector::parse_silence_matchers(arguments.words);
+  const NewSilence silence{std::move(matchers), platform::time_text(now), platform::time_text(now + *duration),
                            arguments.author.empty() ? process_variable("USER").value_or("unknown") : arguments.author,
                            arguments.comment};
   const std::string body = co_await call_alert_api(arguments, "POST", "/silences", to_json(silence));

@@ -73,9 +73,9 @@ Task<config::Document> read_config_document(ConfigArguments arguments, config::K
     co_return Error::invalid_argument("the document is empty; pass --force to publish it, or use `delete`");
   }
   const auto current_format = current ? std::optional(current->format) : std::nullopt;
-  const config::Format format =
-      co_await (arguments.format.empty() ? format_of_file(arguments.file, current_format, text)
-                                         : parse_json<config::Format>(to_json(arguments.format)));
+  Result<config::Format> chosen = arguments.format.empty() ? format_of_file(arguments.file, current_format, text)
+                                                           : parse_json<config::Format>(to_json(arguments.format));
+  const config::Format format = co_await std::move(chosen);
   const std::filesystem::path folder = std::filesystem::path(arguments.file).parent_path();
   text = co_await keys.encrypt_references(text, folder, current ? current->text : "");
   co_return config::Document{.format = format, .text = std::move(text)};

@@ -309,8 +309,9 @@ Task<> ReleaseCommands::change_over_ssh(SignalSet* signals, std::string* output)
 
 Task<> ReleaseCommands::list(std::string* output) const {
   const platform::ReleaseClient client{arguments_, service_, nullptr};
-  const std::string json =
-      co_await (service_.empty() ? platform::call_dashboard(arguments_, "GET", "/api/project/releases") : client.get());
+  Task<std::string> asking =
+      service_.empty() ? platform::call_dashboard(arguments_, "GET", "/api/project/releases") : client.get();
+  const std::string json = co_await std::move(asking);
   platform::release::AllReleases all;
   if (service_.empty()) {
     all = co_await parse_json<platform::release::AllReleases>(json);

@@ -90,7 +90,8 @@ Task<Product> Inventory::GetProduct(ProductRequest request) {
 
 Task<ListProductsResponse> Inventory::ListProducts(ListProductsRequest request) {
   if (request.limit() < 0) co_return skerry::invalid_field("limit", "expected at least 0");
-  const Page found = co_await page(request.after(), request.limit() == 0 ? kDefaultPageSize : request.limit());
+  const int limit = request.limit() == 0 ? kDefaultPageSize : request.limit();
+  const Page found = co_await page(request.after(), limit);
   ListProductsResponse response;
   for (const ProductRow& row : found.products) *response.add_products() = product_message(row);
   response.set_next(found.next);

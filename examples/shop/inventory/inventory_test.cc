@@ -149,7 +149,7 @@ TEST_F(InventoryTest, sweep_releases_abandoned_reservations) {
     co_await open.client->Reserve(reserve_request("o1", {{"SKU-0001", 2}}));
     seconds = kReservationLife.count() + 1;
     Product after;
-    co_await skerry::with_scope([&](skerry::Scope& scope) -> Task<> {
+    (void)co_await skerry::with_scope([&](skerry::Scope& scope) -> Task<> {
       scope.go([&open]() -> Task<> { co_await open.inventory->sweep_expired(); });
       co_await skerry::testing::eventually([&]() -> Task<bool> {
         after = co_await open.client->GetProduct(product_request("SKU-0001"));

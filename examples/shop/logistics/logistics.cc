@@ -103,7 +103,8 @@ Task<ShipmentRow> Logistics::shipment(std::string order_id) {
 }
 
 Task<Shipment> Logistics::CreateShipment(CreateShipmentRequest request) {
-  const ShipmentRow row = co_await shipped({request.order_id(), request.user_id()});
+  const WantedShipment wanted{request.order_id(), request.user_id()};
+  const ShipmentRow row = co_await shipped(wanted);
   co_return shipment_message(row);
 }
 

@@ -17,7 +17,8 @@ namespace {
 
 Task<> ship_for(Transaction& transaction, ShipOrder command, Live<LogisticsConfig> config) {
   co_await check_user_id(command.user_id());
-  co_await ship(transaction, {command.order_id(), command.user_id()}, config.get()->served_countries);
+  const WantedShipment wanted{command.order_id(), command.user_id()};
+  co_await ship(transaction, wanted, config.get()->served_countries);
 }
 
 Task<> stop_for(Transaction& transaction, StopShipment command) {

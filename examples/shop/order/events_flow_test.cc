@@ -252,7 +252,8 @@ TEST_F(EventsFlowTest, cannot_cancel_order_after_saga_is_pruned) {
 
 TEST_F(EventsFlowTest, concurrent_instances_with_same_key_create_one_order) {
   run([this]() -> Task<> {
-    const std::vector<EventsShop> shops{co_await open_orders(kDeadBroker), co_await open_orders(kDeadBroker)};
+    std::vector<EventsShop> shops;
+    while (shops.size() < 2) shops.push_back(co_await open_orders(kDeadBroker));
     co_await fill_catalogue(shops[0]);
     for (int round = 0; round < 10; ++round) {
       const std::string key = fmt::format("key {}", round);

@@ -67,12 +67,13 @@ Task<std::optional<StoredOrder>> find_order(Executor& executor, std::string orde
 }
 
 Task<> insert_order(Transaction& transaction, StoredOrder order, std::string idempotency_key, std::string request) {
+  const std::string traceparent = order.mode == OrderMode::kSync ? current_traceparent() : "";
   co_await transaction.execute(
       "insert into orders (order_id, user_id, mode, state, total_cents, created_at_ms, begun, traceparent) "
       "values (?, ?, ?, ?, ?, ?, ?, ?)",
       order.order_id, order.user_id, order.mode == OrderMode::kEvents ? kOnEvents : kByCalls,
       order_state_name(order.state), order.total_cents, order.created_at.time_since_epoch().count(), order.begun.bits(),
-      order.mode == OrderMode::kSync ? current_traceparent() : "");
+      traceparent);
   std::vector<std::vector<Value>> lines;
   for (const OrderLine& item : order.items) {
     lines.push_back(values(order.order_id, static_cast<std::int64_t>(lines.size()), item.sku, item.name, item.quantity,

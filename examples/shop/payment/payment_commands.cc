@@ -16,7 +16,8 @@ namespace {
 Task<> charge_for(Transaction& transaction, ChargePayment command) {
   co_await check_user_id(command.user_id());
   co_await check_amount(command.amount_cents());
-  co_await charge(transaction, {command.order_id(), command.user_id(), command.amount_cents()});
+  const WantedPayment wanted{command.order_id(), command.user_id(), command.amount_cents()};
+  co_await charge(transaction, wanted);
 }
 
 void describe_charge(const ChargePayment& command, PaymentCharged& charged) {

@@ -89,7 +89,8 @@ Task<AcceptedRequest<GrantPoints>> Points::accepted(WantedGrant wanted) {
 }
 
 Task<PointsGrant> Points::Grant(GrantRequest request) {
-  const GrantRow row = co_await granted({request.order_id(), request.user_id(), request.amount_cents()});
+  const WantedGrant wanted{request.order_id(), request.user_id(), request.amount_cents()};
+  const GrantRow row = co_await granted(wanted);
   co_return grant_message(row);
 }
 

@@ -17,7 +17,8 @@ namespace {
 Task<> grant_for(Transaction& transaction, GrantPoints command) {
   co_await check_user_id(command.user_id());
   co_await check_amount(command.amount_cents());
-  co_await grant(transaction, {command.order_id(), command.user_id(), command.amount_cents()});
+  const WantedGrant wanted{command.order_id(), command.user_id(), command.amount_cents()};
+  co_await grant(transaction, wanted);
 }
 
 Task<> revoke_for(Transaction& transaction, RevokePoints command) { co_await revoke(transaction, command.order_id()); }

@@ -43,7 +43,7 @@ inline Topics new_topics(skerry::kafka::testing::Cluster& cluster, int partition
 inline skerry::Task<> beside(std::vector<std::function<skerry::Task<>()>> others,
                              std::function<skerry::Task<>()> body) {
   skerry::Result<> outcome;
-  co_await skerry::with_scope([&](skerry::Scope& scope) -> skerry::Task<> {
+  (void)co_await skerry::with_scope([&](skerry::Scope& scope) -> skerry::Task<> {
     for (const auto& other : others) scope.go([&other] { return other(); });
     outcome = co_await skerry::with_timeout(kTestLimit, body()).result();
     scope.cancel();

@@ -108,7 +108,7 @@ class OrdersFixture : public ShopTest {
   static skerry::Task<> recover_until_books_are(TestShop shop, std::string user_id, std::string sku, Books expected) {
     Books books;
     bool recovered = false;
-    co_await skerry::with_scope([&](skerry::Scope& scope) -> skerry::Task<> {
+    (void)co_await skerry::with_scope([&](skerry::Scope& scope) -> skerry::Task<> {
       scope.go([&shop]() -> skerry::Task<> { co_await shop.orders->recover(); });
       co_await skerry::testing::eventually(
           [&]() -> skerry::Task<bool> {

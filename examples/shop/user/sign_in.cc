@@ -105,10 +105,11 @@ Task<http::Response> SignIn::set_password(http::Request request) {
   const std::optional<User> user = co_await store_->find(user_id);
   if (!user) co_return Error::not_found("no user {}", user_id);
   const std::string hash = co_await hasher_.hash(change->password);
-  co_await store_->database().execute(skerry::sql::upsert(store_->database(),
-                                                          "insert into passwords (user_id, hash) values (?, ?) on "
-                                                          "conflict (user_id) do update set hash = excluded.hash"),
-                                      user_id, hash);
+  skerry::sql::Database& db = store_->database();
+  co_await db.execute(skerry::sql::upsert(db,
+                                          "insert into passwords (user_id, hash) values (?, ?) on "
+                                          "conflict (user_id) do update set hash = excluded.hash"),
+                      user_id, hash);
   co_return http::Response(204);
 }
 

@@ -143,7 +143,8 @@ TEST(HealthBoard, unresponsive_instance_does_not_block_requests) {
     });
     http::Server quick([](http::Request) -> Task<http::Response> { co_return http::text("ok"); });
     const std::string silent_address = co_await board_listen(silent);
-    const RegistryView view = board_view({silent_address, co_await board_listen(quick)});
+    const std::string quick_address = co_await board_listen(quick);
+    const RegistryView view = board_view({silent_address, quick_address});
     http::Client client;
     HealthBoard board(client);
     const auto before = std::chrono::steady_clock::now();

@@ -50,7 +50,8 @@ std::string without_header(std::string body) {
 Task<Answer> post(Server& server, std::string path, std::string body, std::string origin = "") {
   http::Client client;
   http::Response response = co_await send(client, server, std::move(path), std::move(body), std::move(origin));
-  co_return Answer{response.status, without_header(co_await response.body.read_all(std::size_t{1} << 20))};
+  const std::string text = co_await response.body.read_all(std::size_t{1} << 20);
+  co_return Answer{response.status, without_header(text)};
 }
 
 TEST_F(EtcdJson, keys_and_values_are_base64_and_numbers_are_strings) {

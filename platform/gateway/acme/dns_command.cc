@@ -49,8 +49,8 @@ Task<> run_dns_command(std::string program, std::string action, DnsRecord record
       co_await with_timeout(kDnsCommandTimeout, run_to_its_end(std::move(options), &output)).result();
   if (exit && exit->clean()) co_return;
   if (!exit && exit.error().code() == Code::kCancelled) co_await exit.error();
-  co_await Error::failed_precondition("dns_command {} {}: {}{}{}", action, record.name,
-                                      exit ? "it " + exit->to_string() : exit.error().message(),
+  const std::string ending = exit ? "it " + exit->to_string() : exit.error().message();
+  co_await Error::failed_precondition("dns_command {} {}: {}{}{}", action, record.name, ending,
                                       output.empty() ? "" : ":", telemetry::bounded_text(output, output.size()));
 }
 

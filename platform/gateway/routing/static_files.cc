@@ -38,7 +38,8 @@ struct FoundFile {
 Task<FoundFile> look_up(const http::Handler* handler, http::RequestHead head, std::string name) {
   http::Request request(std::move(head));
   request.parameters.emplace_back("path", name);
-  co_return FoundFile{std::move(name), co_await (*handler)(std::move(request)).result()};
+  Result<http::Response> response = co_await (*handler)(std::move(request)).result();
+  co_return FoundFile{std::move(name), std::move(response)};
 }
 
 std::optional<std::chrono::sys_seconds> modified_at(const http::Response& response) {

@@ -147,7 +147,8 @@ Task<> ConsulClient::follow(std::string target, OnConnection on_connection, OnRe
                                           steady_now() - began >= kConsulWait / 2);
       if (has_blocked) backoff.reset();
       last = *std::move(reply);
-      co_await sleep(std::exchange(blocks, true) && !has_blocked ? backoff.next() : kConsulQueryPause);
+      const auto pause = std::exchange(blocks, true) && !has_blocked ? backoff.next() : kConsulQueryPause;
+      co_await sleep(pause);
     } else if (std::exchange(blocks, false)) {
       // The next query tries all agents before it reports an outage.
       leave(agent);

@@ -163,10 +163,10 @@ Task<> ConsulRegistry::heartbeat(InstanceName name, std::string problem) {
   co_await check_names(name);
   const ConsulPlace place = co_await find(name);
   if (place.ttl_check.empty()) co_await Error::failed_precondition("the instance {} has no TTL check", name.id);
-  co_await call_holders(place.id,
-                        {.method = "PUT",
-                         .target = "/v1/agent/check/update/" + http::percent_encode(place.ttl_check),
-                         .body = to_json(CheckUpdate{problem.empty() ? "passing" : "critical", as_reason(problem)})});
+  const std::string update = to_json(CheckUpdate{problem.empty() ? "passing" : "critical", as_reason(problem)});
+  co_await call_holders(
+      place.id,
+      {.method = "PUT", .target = "/v1/agent/check/update/" + http::percent_encode(place.ttl_check), .body = update});
 }
 
 Task<> ConsulRegistry::store_setting(std::string key, std::optional<std::string> value) {

@@ -95,7 +95,8 @@ Task<> TriggerSender::deliver(Envelope event) {
     co_await Error::deadline_exceeded("the endpoint did not respond within {} ms", trigger_.timeout.count());
   }
   // The event itself may be what breaks the connection, so this counts as an attempt.
-  co_await (error.code() == Code::kUnavailable ? Error::unknown("{}", error.message()) : Error(error));
+  if (error.code() == Code::kUnavailable) co_await Error::unknown("{}", error.message());
+  co_await Error(error);
 }
 
 http::Request TriggerSender::make_request(Envelope event) const {

@@ -322,7 +322,8 @@ Task<> SchemaCheck::follow(std::vector<SchemaEntry> subscribed, Channel<bool> as
 // Another member may have removed this version while this member was not in the group.
 Task<std::vector<SchemaRecord>> SchemaCheck::record_subscriptions(std::vector<SchemaEntry> subscribed, bool joined) {
   // A read that is already under way may be too early to show that.
-  co_await read(joined ? Clock::time_point::max() : steady_now());
+  const Clock::time_point since = joined ? Clock::time_point::max() : steady_now();
+  co_await read(since);
   std::optional<std::vector<SchemaEntry>> entries;
   std::vector<SchemaRecord> records;
   {

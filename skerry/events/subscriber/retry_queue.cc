@@ -94,9 +94,9 @@ Task<std::optional<RetryPlace>> RetryQueue::end_of_lane(sql::Executor& executor,
       "order by era {0}, record_offset {0}, record_time {0}, \"partition\" {0} limit 1",
       first ? "asc" : "desc");
   const std::int32_t partition = record.partition.value_or(0);
+  const std::int32_t last_partition = everywhere ? std::numeric_limits<std::int32_t>::max() : partition;
   co_return co_await executor.one<RetryPlace>(query, group_, record.topic, retry_lane(record),
-                                              everywhere ? 0 : partition,
-                                              everywhere ? std::numeric_limits<std::int32_t>::max() : partition);
+                                              everywhere ? 0 : partition, last_partition);
 }
 
 Task<bool> RetryQueue::has_lane(kafka::Record& record) const {

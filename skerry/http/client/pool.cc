@@ -70,8 +70,13 @@ Task<std::shared_ptr<ClientPool::Target>> ClientPool::resolved_target(std::share
   const Mutex::Guard guard = co_await target->resolving.lock();
   if (target->resolved) co_return std::move(target);
   const Proxy* proxy = target->route.proxy;
-  Live<Endpoints> live = proxy != nullptr ? Live<Endpoints>(Endpoints{{.address = proxy->address}})
-                                          : co_await config_->options.resolver->resolve(target->authority);
+  std::optional<Live<Endpoints>> found;
+  if (proxy != nullptr) {
+    found.emplace(Endpoints{{.address = proxy->address}});
+  } else {
+    found.emplace(co_await config_->options.resolver->resolve(target->authority));
+  }
+  const Live<Endpoints> live = *std::move(found);
   if (closed_) co_return mark_retry_safe(Error::unavailable("the client is closed"));
   target->resolved = true;
   go_named("http endpoints", &ClientPool::watch, shared_from_this(), target, live);

@@ -86,8 +86,8 @@ TEST(ClientRedirect, enforces_redirect_limit_and_can_be_disabled) {
     Client client;
     const Response nowhere = co_await client.send(served.request("GET", "/302"));
     EXPECT_EQ(nowhere.status, 302) << "there is no Location";
-    const Response chosen = co_await client.send(served.request("GET", "/302//a"),
-                                                 net::HostPort{served.address.ip(), served.address.port()});
+    const net::HostPort server{served.address.ip(), served.address.port()};
+    const Response chosen = co_await client.send(served.request("GET", "/302//a"), server);
     EXPECT_EQ(chosen.status, 302) << "the caller has chosen the endpoint";
   });
 }

@@ -67,7 +67,8 @@ Task<> AdminCore::need_group(std::shared_ptr<AdminCore> self, std::string group)
   {
     const Mutex::Guard guard = co_await self->renewing_.lock();
     // To librdkafka, an empty name means no group.
-    if (self->group_.empty()) co_await make_successor(self, group.empty() ? "skerry" : std::move(group));
+    if (group.empty()) group = "skerry";
+    if (self->group_.empty()) co_await make_successor(self, std::move(group));
   }
   co_await until_renewed(self);
 }

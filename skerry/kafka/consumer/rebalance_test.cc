@@ -28,7 +28,8 @@ Task<> handle_all(std::shared_ptr<Consumer> consumer, Handled& handled) {
     auto* record = std::get_if<Record>(&*incoming);
     if (record == nullptr) continue;
     handled[record->where()].insert(record->offset);
-    if (record->offset % 10 == 0) (void)co_await consumer->commit({{record->where(), record->offset + 1}}).result();
+    const std::int64_t next = record->offset + 1;
+    if (record->offset % 10 == 0) (void)co_await consumer->commit({{record->where(), next}}).result();
     if (record->offset % 50 == 0) {
       consumer->pause({record->where()});
       co_await sleep(2ms);

@@ -244,8 +244,9 @@ Task<> KafkaStorage::sweep_dead(std::size_t limit, Visitor visit) {
     }
     co_return --left > 0 && !verdict.last;
   });
+  const std::int64_t first_present = present.empty() ? range.end : *present.begin();
   if (present.size() < found && kafka::internal::current_model() == nullptr)
-    co_await delete_removed(*admin, dead, present.empty() ? range.end : *present.begin());
+    co_await delete_removed(*admin, dead, first_present);
 }
 
 }  // namespace skerry::queue::internal

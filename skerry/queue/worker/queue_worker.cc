@@ -155,9 +155,8 @@ Task<> QueueWorker::call_handler(Envelope& task) {
   span.set("skerry.queue.attempt", task.failures() + 1);
   Result<> handled;
   try {
-    handled =
-        co_await with_timeout(options_.attempt_timeout, handler_(task.body, Attempt{task.id, task.failures() + 1}))
-            .result();
+    const Attempt this_attempt{task.id, task.failures() + 1};
+    handled = co_await with_timeout(options_.attempt_timeout, handler_(task.body, this_attempt)).result();
     if (!handled) span.fail(handled.error());
   } catch (...) {
     telemetry::internal::record_last_panic(span, std::current_exception(), span_name_);

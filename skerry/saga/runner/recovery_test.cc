@@ -54,7 +54,7 @@ TEST_F(RunnerRecovery, stopped_runner_releases_its_sagas_immediately) {
     Runner first(*db);
     co_await first.create_tables();
     co_await first.add(waiting_definition(shop, gate));
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() { return first.run(); });
       co_await start(*db, first, "o1");
       co_await until_called(shop, "o1/wait");
@@ -65,7 +65,7 @@ TEST_F(RunnerRecovery, stopped_runner_releases_its_sagas_immediately) {
     gate.set();
     Runner second(*db);
     co_await second.add(waiting_definition(shop, gate));
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() { return second.run(); });
       co_await until(*db, second, "o1", State::kCompleted);
       scope.cancel();
@@ -152,7 +152,7 @@ TEST_F(RunnerRecovery, discards_result_after_lease_is_lost) {
     co_await slow.add(waiting_definition(shop, gate));
     Runner other(*db, {.sweep = milliseconds(5)});
     co_await other.add(waiting_definition(others_shop, open_gate));
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() { return slow.run(); });
       co_await start(*db, slow, "o1");
       co_await until_called(shop, "o1/wait");
@@ -182,7 +182,7 @@ TEST_F(RunnerRecovery, renews_lease_during_call_to_prevent_duplicates) {
     co_await first.add(waiting_definition(shop, gate));
     Runner second(*db, options);
     co_await second.add(waiting_definition(shop, gate));
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() { return first.run(); });
       co_await start(*db, first, "o1");
       co_await until_called(shop, "o1/wait");
@@ -210,7 +210,7 @@ TEST_F(RunnerRecovery, two_runners_share_the_work_and_make_no_call_twice) {
     co_await first.add(call_definition(shop));
     Runner second(*other_db, options);
     co_await second.add(call_definition(shop));
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() { return first.run(); });
       scope.go([&]() { return second.run(); });
       for (int i = 0; i < 40; ++i) co_await start(*db, i % 2 == 0 ? first : second, fmt::format("o{}", i));
@@ -257,7 +257,7 @@ TEST_F(RunnerRecovery, skips_and_reports_unknown_version) {
     co_await start(*db, old_one, "o1");
     Runner new_one(*db, {.sweep = milliseconds(2)});
     co_await new_one.add(call_definition(shop, 2));
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() { return new_one.run(); });
       const auto refused = co_await reply(*db, new_one, "o1/reserve", Reply::done()).result();
       EXPECT_EQ(refused.error().code(), Code::kUnavailable);
@@ -302,7 +302,7 @@ TEST_F(RunnerRecovery, two_versions_coexist_and_new_sagas_use_latest) {
     Runner runner(*db);
     co_await runner.add(call_definition(shop, 1));
     co_await runner.add(second);
-    co_await with_scope([&](Scope& scope) -> Task<> {
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() { return runner.run(); });
       co_await start(*db, runner, "o2");
       co_await until(*db, runner, "o1", State::kCompleted);

@@ -29,7 +29,7 @@ class RunnerTelemetry : public RunnerTest {
       Runner runner(*db);
       co_await runner.create_tables();
       co_await runner.add(definition);
-      co_await with_scope([&](Scope& scope) -> Task<> {
+      (void)co_await with_scope([&](Scope& scope) -> Task<> {
         scope.go([&]() { return runner.run(); });
         co_await body(*db, runner);
         scope.cancel();

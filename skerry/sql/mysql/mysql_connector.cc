@@ -50,8 +50,9 @@ class MysqlConnector final : public Connector {
   Task<std::unique_ptr<PooledSession>> log_in(Host host) override {
     const std::shared_ptr<net::TlsClient> tls = host.keywords.contains("replica") ? replica_tls_ : primary_tls_;
     std::unique_ptr<Session> session = co_await Session::open(host, options(), tls);
-    co_await session->use_database(role() == Role::kPrimary && !has_seen_database_ &&
-                                   host.keywords.at("createdatabase") == "true");
+    const bool may_create =
+        role() == Role::kPrimary && !has_seen_database_ && host.keywords.at("createdatabase") == "true";
+    co_await session->use_database(may_create);
     const auto timeout = options().postgres.connect_timeout;
     co_await apply_settings(*session, host.keywords, timeout);
     if (role() == Role::kPrimary && !has_seen_database_) co_await require_chosen_zone(*session, host.keywords, timeout);

@@ -112,7 +112,10 @@ Task<> adopt_zone(Session& session, std::string name, Timeout timeout) {
   // Most servers have no tables of zones. Their default zone will do if it is the same one.
   if (!known) co_await set_session(session, "time_zone = default", timeout);
   bool agrees = true;
-  if (!is_offset) agrees = co_await follows_zone(session, &zone, known ? quarters_from_now(-4) : 0, timeout);
+  if (!is_offset) {
+    const std::int64_t since = known ? quarters_from_now(-4) : 0;
+    agrees = co_await follows_zone(session, &zone, since, timeout);
+  }
   if (!agrees && !known)
     co_await Error::failed_precondition(
         "the server does not know the zone {}, and its default zone is another; use time-zone=server or an offset "

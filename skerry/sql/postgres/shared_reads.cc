@@ -303,9 +303,11 @@ Task<> SharedReads::travel(Convoy* convoy) {
   convoy->database = session.database();
   convoy->host = session.host().name;
   convoy->port = session.host().port;
-  if (!session.keeps_state()) is_behind_pooler_ = true;
-  if (!session.keeps_state() || (session.needs_reset() && !co_await session.reset_statements(timeout).result()))
+  if (!session.keeps_state()) {
+    is_behind_pooler_ = true;
     co_return;
+  }
+  if (session.needs_reset() && !co_await session.reset_statements(timeout).result()) co_return;
   if (function_looks_.allows()) {
     co_await look_for_catching_function(&session, timeout);
     if (session.busy() || session.lost() || (!may_cancel_ && convoy->reads.size() > 1)) co_return;

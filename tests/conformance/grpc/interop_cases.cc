@@ -59,8 +59,8 @@ StreamingOutputCallRequest output_request(std::int32_t size, std::int32_t respon
 
 Task<> expect_payload(grpc::Receiver<StreamingOutputCallResponse>& responses, std::int32_t size) {
   const std::optional<StreamingOutputCallResponse> response = co_await responses.receive();
-  co_await expect(response && response->payload().body().size() == static_cast<std::size_t>(size),
-                  "a response of the size that was asked for");
+  const bool has_the_size = response && response->payload().body().size() == static_cast<std::size_t>(size);
+  co_await expect(has_the_size, "a response of the size that was asked for");
 }
 
 Task<> expect_end(grpc::Receiver<StreamingOutputCallResponse>& responses) {
@@ -91,7 +91,8 @@ Task<> client_streaming(ChannelPointer channel) {
     }
     upload.requests.close();
     const std::optional<StreamingInputCallResponse> response = co_await upload.response.receive();
-    co_await expect(response && response->aggregated_payload_size() == 74922, "a sum of 74922 bytes");
+    const bool has_the_sum = response && response->aggregated_payload_size() == 74922;
+    co_await expect(has_the_sum, "a sum of 74922 bytes");
   });
 }
 
@@ -173,7 +174,8 @@ Task<> expect_status(ChannelPointer channel, std::string message) {
   request.mutable_response_status()->set_code(static_cast<int>(Code::kUnknown));
   request.mutable_response_status()->set_message(message);
   const Result<SimpleResponse> unary = co_await client->UnaryCall(request).result();
-  co_await expect(!unary && unary.error() == expected, "the status of the unary call");
+  const bool unary_failed = !unary && unary.error() == expected;
+  co_await expect(unary_failed, "the status of the unary call");
   co_await with_scope([&](Scope& scope) -> Task<> {
     auto chat = grpc::open(scope, *client, &TestService::FullDuplexCall);
     StreamingOutputCallRequest asking;
@@ -181,7 +183,8 @@ Task<> expect_status(ChannelPointer channel, std::string message) {
     co_await chat.requests.send(std::move(asking));
     chat.requests.close();
     const Result<std::optional<StreamingOutputCallResponse>> end = co_await chat.responses.receive().result();
-    co_await expect(!end && end.error() == expected, "the status of the stream");
+    const bool stream_failed = !end && end.error() == expected;
+    co_await expect(stream_failed, "the status of the stream");
   });
 }
 

@@ -38,7 +38,8 @@ Task<> answer(::grpc::testing::StreamingOutputCallRequest request,
     if (parameters.interval_us() > 0) co_await sleep(std::chrono::microseconds(parameters.interval_us()));
     if (parameters.compressed().value()) grpc::call().compress_responses(grpc::Compression::kGzip);
     ::grpc::testing::StreamingOutputCallResponse response;
-    response.mutable_payload()->set_body(co_await zeros(parameters.size()));
+    std::string body = co_await zeros(parameters.size());
+    response.mutable_payload()->set_body(std::move(body));
     co_await responses.send(std::move(response));
   }
 }
@@ -52,7 +53,8 @@ Task<InteropService::SimpleResponse> InteropService::UnaryCall(SimpleRequest req
   co_await asked_outcome(request.response_status());
   if (request.response_compressed().value()) grpc::call().compress_responses(grpc::Compression::kGzip);
   SimpleResponse response;
-  response.mutable_payload()->set_body(co_await zeros(request.response_size()));
+  std::string body = co_await zeros(request.response_size());
+  response.mutable_payload()->set_body(std::move(body));
   if (request.fill_server_id()) response.set_server_id("skerry");
   co_return std::move(response);
 }

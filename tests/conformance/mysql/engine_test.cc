@@ -308,7 +308,8 @@ TEST_F(Mysql, a_conversion_that_no_argument_causes_is_no_error) {
       co_await expect_error_with("INVALID_ARGUMENT", db.query(sql, 0, 1));
     }
     const char* by_number = "select k from t where v = ? order by k + 0";
-    co_await expect_error_with("INVALID_ARGUMENT", db.batch({{by_number, values("1x")}, {by_number, values(1)}}));
+    const std::vector<Statement> batch{{by_number, values("1x")}, {by_number, values(1)}};
+    co_await expect_error_with("INVALID_ARGUMENT", db.batch(batch));
   });
 }
 
@@ -386,7 +387,11 @@ TEST_F(Mysql, a_stream_that_is_cancelled_or_times_out_frees_its_connection) {
                                        co_await never.wait();
                                      });
                                    };
-                                   co_await (inside ? db.transaction(read) : read(db));
+                                   if (inside) {
+                                     co_await db.transaction(read);
+                                   } else {
+                                     co_await read(db);
+                                   }
                                  }));
     }
     co_await expect_error_with("DEADLINE_EXCEEDED", db.stream<int>(Query("select sleep(600) from t").timeout(20ms),

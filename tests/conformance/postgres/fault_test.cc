@@ -381,7 +381,8 @@ TEST_F(PostgresFault, random_deadlines_mix_up_no_results_and_leak_no_connections
         return executor.one<int>("select ?::int from pg_sleep(0.001)", sent);
       };
       auto call = i % 2 == 0 ? echo(db) : db.transaction(echo);
-      const auto got = co_await with_timeout(i % 5 == 0 ? 1h : 1ms * (sent % 8), std::move(call)).result();
+      const auto patience = i % 5 == 0 ? 1h : 1ms * (sent % 8);
+      const auto got = co_await with_timeout(patience, std::move(call)).result();
       EXPECT_TRUE(got ? *got == sent : i % 5 != 0 && got.error().code() == Code::kDeadlineExceeded);
     }
   });

@@ -504,7 +504,8 @@ TEST_F(Postgres, a_conflict_reruns_the_body_even_if_it_replaces_the_error) {
       co_await tx.query("select * from t");
       if (++runs < 3) co_await db.transaction(increment);
       const Result<> done = co_await tx.savepoint([&] { return increment(tx); }).result();
-      if (!done) co_await (runs == 1 ? Error::not_found("replaced") : done.error());
+      if (!done && runs == 1) co_await Error::not_found("replaced");
+      if (!done) co_await done.error();
     });
   };
   await(collide(3));

@@ -248,8 +248,8 @@ TEST_F(RedisFaults, neither_loses_nor_repeats_nor_splits_transactions_across_kil
       }
       while (!done) {
         const int id = ++next_id;
-        const auto replies =
-            co_await client.transaction({Command("HINCRBY", "a", id, 1), Command("HINCRBY", "b", id, 1)}).result();
+        const std::vector<Command> commands{Command("HINCRBY", "a", id, 1), Command("HINCRBY", "b", id, 1)};
+        const auto replies = co_await client.transaction(commands).result();
         if (replies) ++confirmed;
         if (replies || replies.error().detail("outcome") != "unknown") expected[task][id] = replies ? 1 : 0;
         if (!replies) co_await sleep(5ms);

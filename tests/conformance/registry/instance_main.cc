@@ -30,7 +30,7 @@ Task<> serve(SignalSet& signals, std::string registry, discovery::Instance insta
   instance.address = address.to_string();
   std::shared_ptr<etcd::Client> client = co_await etcd::connect({.endpoints = {registry}});
   discovery::Registrar registrar(client, {.session = {.ttl = 2s}});
-  co_await with_scope([&](Scope& scope) -> Task<> {
+  (void)co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([&]() -> Task<> { co_await registrar.run(Live<discovery::Instance>(instance)); });
     co_await signals.next();
     scope.cancel();

@@ -104,7 +104,8 @@ struct Answer {
 
 inline skerry::Task<Answer> post_and_read(skerry::Service& app, std::string url, std::string json) {
   skerry::http::Response response = co_await app.http_client().post(url, std::move(json), "application/json");
-  co_return Answer{response.status, co_await response.body.read_all(4096)};
+  std::string body = co_await response.body.read_all(4096);
+  co_return Answer{response.status, std::move(body)};
 }
 
 /// Posts once. Fails only if no answer arrives in time.

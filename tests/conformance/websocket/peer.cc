@@ -29,7 +29,11 @@ Task<> echo(http::WebSocket& socket) {
   while (std::optional<http::WebSocketMessage> message = co_await socket.receive()) {
     if (message->data == "end") co_await socket.close(4001, "as you wish");
     if (socket.closed() != nullptr) co_return;
-    co_await (message->is_text ? socket.send(message->data) : socket.send_binary(message->data));
+    if (message->is_text) {
+      co_await socket.send(message->data);
+    } else {
+      co_await socket.send_binary(message->data);
+    }
   }
 }
 
@@ -38,8 +42,8 @@ Task<http::Response> count(http::Request request) {
   co_return http::event_stream(request, [](http::EventWriter events) -> Task<> {
     const int seen = events.last_event_id().empty() ? 0 : std::stoi(events.last_event_id());
     for (int i = seen + 1; i <= seen + 3; ++i) {
-      co_await events.send(
-          {.data = fmt::format("event\n{}", i), .event = "count", .id = std::to_string(i), .retry = 1ms});
+      const std::string id = std::to_string(i);
+      co_await events.send({.data = fmt::format("event\n{}", i), .event = "count", .id = id, .retry = 1ms});
     }
   });
 }
@@ -72,7 +76,11 @@ Task<> call(std::string url, WebSocketCompression compression) {
   for (const std::size_t size : {0, 1, 8, 125, 126, 600, 65'536, 900'000}) {
     // Only sizes 0 and 1 are sent as text; longer prefixes could split a two-byte character.
     const http::WebSocketMessage sent{.data = text.substr(0, size), .is_text = size == 0 || size == 1};
-    co_await (sent.is_text ? socket.send(sent.data) : socket.send_binary(sent.data));
+    if (sent.is_text) {
+      co_await socket.send(sent.data);
+    } else {
+      co_await socket.send_binary(sent.data);
+    }
     const std::optional<http::WebSocketMessage> received = co_await socket.receive();
     if (received != sent) co_await Error::internal("{} bytes did not come back", size);
   }

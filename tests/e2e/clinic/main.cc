@@ -63,10 +63,9 @@ class Clinic {
   Task<> open() {
     database_ = co_await sql::Database::open({.path = app_.data_directory() / "clinic.db"});
     co_await database_->execute("create table if not exists handled (n integer primary key, text text) strict");
-    bus_ = co_await events::Bus::create({.brokers = app_.kafka(),
-                                         .source = "clinic",
-                                         .database = database_.get(),
-                                         .properties = app_.kafka_properties()});
+    const auto properties = app_.kafka_properties();
+    bus_ = co_await events::Bus::create(
+        {.brokers = app_.kafka(), .source = "clinic", .database = database_.get(), .properties = properties});
     events::SubscribeOptions options;
     if (process_variable("CLINIC_HOLD_KEYS")) options.after_dead_letter = events::AfterDeadLetter::kHoldKey;
     bus_->subscribe<StringValue>(

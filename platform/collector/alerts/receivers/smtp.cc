@@ -112,7 +112,8 @@ class SmtpSession {
     } else if (mechanisms.contains("LOGIN")) {
       co_await expect("AUTH LOGIN", "AUTH LOGIN", 334);
       co_await expect(base64_encode(user), "the user", 334);
-      co_await expect(password.empty() ? "=" : base64_encode(password), "the user or password", 235);
+      const std::string encoded_password = password.empty() ? "=" : base64_encode(password);
+      co_await expect(encoded_password, "the user or password", 235);
     } else {
       co_await Error::failed_precondition("the mail server offers neither AUTH PLAIN nor AUTH LOGIN");
     }
