@@ -6,14 +6,15 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <optional>
+#include <sstream>
 
 #include "platform/supervisor/process_output.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/internal/url.h"
 
@@ -36,7 +37,7 @@ BOOST_DESCRIBE_STRUCT(ResticMessage, (), (message))
 
 // Not every version of restic reports its progress, but the kernel counts the bytes of files, pipes and sockets.
 std::optional<std::uint64_t> traffic_of(pid_t pid) {
-  std::ifstream counters(fmt::format("/proc/{}/io", pid));
+  std::istringstream counters(read_status_file(fmt::format("/proc/{}/io", pid)));
   std::string label;
   std::uint64_t read = 0;
   std::uint64_t written = 0;

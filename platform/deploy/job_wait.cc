@@ -9,9 +9,9 @@
 
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/http/client.h"
 #include "skerry/net/stream.h"
 #include "skerry/process/options.h"
@@ -35,7 +35,7 @@ const boost::json::value& part_of(const boost::json::value& whole, std::string_v
 }
 
 Result<std::string> account_file(std::string_view name) {
-  return config::internal::read_small_file(std::filesystem::path(kServiceAccountFolder) / name, kMaxJobListBytes);
+  return read_file(std::filesystem::path(kServiceAccountFolder) / name, kMaxJobListBytes);
 }
 
 Task<std::string> ask_api_server(http::Client* client, std::string url) {

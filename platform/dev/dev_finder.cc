@@ -5,10 +5,11 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
+#include <sstream>
 #include <string>
 
 #include "platform/hosting/endpoints_file.h"
+#include "skerry/base/internal/read_file.h"
 
 namespace skerry::platform {
 namespace {
@@ -26,7 +27,7 @@ std::vector<std::filesystem::path> directory_entries(const std::filesystem::path
 bool is_own_dev_process(const std::filesystem::path& process) {
   struct stat status{};
   if (::stat(process.c_str(), &status) != 0 || status.st_uid != ::geteuid()) return false;
-  std::ifstream arguments(process / "cmdline");
+  std::istringstream arguments(read_status_file(process / "cmdline"));
   std::string program;
   std::string command;
   return std::getline(arguments, program, '\0') && std::getline(arguments, command, '\0') &&

@@ -16,9 +16,9 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/signals.h"
 #include "skerry/base/internal/old_glibc.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform {
@@ -35,7 +35,7 @@ int run_dev(DevOptions options) {
     options.controllers = {handover->memory.controller(), handover->cpu.controller()};
   } else if (options.uses_cgroups) {
     constexpr std::size_t kMaxMembershipBytes = 64 * 1024;
-    const Result<std::string> membership = config::internal::read_small_file("/proc/self/cgroup", kMaxMembershipBytes);
+    const Result<std::string> membership = read_file("/proc/self/cgroup", kMaxMembershipBytes);
     options.controllers = take_over_control_groups(membership.value_or(""), "/sys/fs/cgroup");
   }
   ServerSignals signals;

@@ -16,8 +16,8 @@
 
 #include "platform/backup/files.h"
 #include "skerry/base/internal/number.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/standard_streams.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/net/address.h"
 #include "skerry/net/internal/offered_listeners.h"
 #include "skerry/process/options.h"
@@ -97,7 +97,7 @@ Result<std::optional<Handover>> receive_handover() {
   if (!named) return std::optional<Handover>();
   ::unsetenv(kHandoverVariable);  // NOLINT(concurrency-mt-unsafe): no threads yet
   const int fd = parse_number<int>(*named).value_or(-1);
-  const Result<std::string> text = config::internal::read_small_file(path_of_descriptor(fd), kMaxHandoverBytes);
+  const Result<std::string> text = read_file(path_of_descriptor(fd), kMaxHandoverBytes);
   Result<Handover> handover = text ? parse_json<Handover>(*text, {.bytes_max = kMaxHandoverBytes}) : fail(text.error());
   if (!handover) return fail(std::move(handover).error().annotate(kHandoverVariable));
   ::close(fd);

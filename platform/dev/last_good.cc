@@ -9,7 +9,7 @@
 #include "platform/supervisor/launch_view.h"
 #include "skerry/async/blocking.h"
 #include "skerry/base/clock.h"
-#include "skerry/config/internal/small_file.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/disk/internal/replace_file.h"
 
 namespace skerry::platform {
@@ -39,7 +39,7 @@ ProjectVersion version_named_by(const DevOptions& options, const Environment& in
 }
 
 Result<KeptProject> read_kept_project(const std::filesystem::path& data) {
-  const Result<std::string> text = config::internal::read_small_file(data / backup::kLastGoodFile, kMaxLastGoodBytes);
+  const Result<std::string> text = read_file(data / backup::kLastGoodFile, kMaxLastGoodBytes);
   if (!text) return fail(text.error());
   return parse_json<KeptProject>(*text, {.bytes_max = kMaxLastGoodBytes});
 }

@@ -21,7 +21,7 @@ constexpr std::chrono::milliseconds kWatchInterval{200};
 constexpr std::size_t kMaxBuildLinesBeforeError = 100;
 
 bool is_script(const std::string& program) {
-  std::ifstream file(program, std::ios::binary);
+  std::ifstream file(program, std::ios::binary);  // tidy: allow(read) only two bytes of a program
   return file.get() == '#' && file.get() == '!';
 }
 

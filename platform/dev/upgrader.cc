@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
 #include <limits>
+#include <sstream>
 #include <utility>
 
 #include "platform/backup/files.h"
@@ -20,6 +20,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/version.h"
 #include "skerry/net/internal/offered_listeners.h"
 
@@ -38,7 +39,7 @@ std::string path_as_started() {
 
 std::vector<std::string> own_arguments() {
   std::vector<std::string> arguments;
-  std::ifstream line("/proc/self/cmdline");
+  std::istringstream line(read_status_file("/proc/self/cmdline"));
   line.ignore(std::numeric_limits<std::streamsize>::max(), '\0');
   for (std::string word; std::getline(line, word, '\0');) arguments.push_back(word);
   return arguments;

@@ -4,7 +4,7 @@
 #include <cerrno>
 #include <fstream>
 
-#include "skerry/config/internal/small_file.h"
+#include "skerry/base/internal/read_file.h"
 
 namespace skerry::platform {
 
@@ -13,7 +13,7 @@ Result<> write_endpoints(const std::filesystem::path& data, const Endpoints& end
   const std::filesystem::path fresh = data / (std::string(name) + ".new");
   const std::string text = to_json(endpoints) + '\n';
   // After an upgrade, it is still right, and the disk may be full.
-  if (config::internal::read_small_file(path, text.size()) == text) return {};
+  if (read_file(path, text.size()) == text) return {};
   std::ofstream file(fresh);
   file << text;
   file.close();
@@ -29,7 +29,7 @@ Result<Endpoints> read_endpoints(const std::filesystem::path& data) {
   const bool started = std::filesystem::exists(data / kEndpointsFile, ignored);
   const std::filesystem::path path = data / (started ? kEndpointsFile : kEarlyEndpointsFile);
   constexpr std::size_t kMaxFileBytes = std::size_t{1} << 20;
-  const Result<std::string> text = config::internal::read_small_file(path, kMaxFileBytes);
+  const Result<std::string> text = read_file(path, kMaxFileBytes);
   if (!text) return fail(text.error());
   Result<Endpoints> endpoints = parse_json<Endpoints>(*text);
   if (!endpoints) return fail(std::move(endpoints).error().annotate(path.string()));

@@ -2,7 +2,7 @@
 #include "platform/hosting/service_login.h"
 
 #include "skerry/auth/internal/port_guard.h"
-#include "skerry/config/internal/small_file.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/disk/internal/replace_file.h"
 #include "skerry/http/uri.h"
 
@@ -15,7 +15,7 @@ constexpr const char* kServiceTokenFile = "service-token";
 
 Result<std::string> read_service_token(const std::filesystem::path& data) {
   const std::filesystem::path file = data / kServiceTokenFile;
-  Result<std::string> text = config::internal::read_small_file(file, 2 * auth::internal::kMaxPortTokenBytes);
+  Result<std::string> text = read_file(file, 2 * auth::internal::kMaxPortTokenBytes);
   if (!text) return text;
   return auth::internal::parse_port_token(*text, file.string());
 }

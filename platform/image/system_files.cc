@@ -10,8 +10,8 @@
 #include "platform/image/oci_archive.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/config/internal/small_file.h"
 
 namespace skerry::platform::image {
 namespace {
@@ -90,7 +90,7 @@ Result<std::string> read_layer_file(const fs::path& path, std::size_t max_bytes)
   std::error_code error;
   const std::uintmax_t size = fs::file_size(path, error);
   if (error) return fail(system_error(error.value(), "cannot read " + path.string()));
-  if (size <= max_bytes) return config::internal::read_small_file(path, size);
+  if (size <= max_bytes) return read_file(path, size);
   return fail(Error::resource_exhausted(
       "{} does not fit into a layer of {} MiB; strip a program, and put large data on a volume", path.string(),
       kMaxLayerBytes >> 20));

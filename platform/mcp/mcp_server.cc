@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "skerry/base/internal/saved_text.h"
 #include "skerry/base/json.h"
 #include "skerry/base/json_writer.h"
 #include "skerry/base/version.h"
@@ -142,7 +143,7 @@ Task<std::string> answer_message(boost::json::value message, ReadApi read) {
 }  // namespace
 
 Task<std::string> answer_mcp(std::string line, ReadApi read) {
-  if (line.starts_with("\xEF\xBB\xBF")) line.erase(0, 3);
+  line = without_bom(line);
   if (line.find_first_not_of(" \t\r") == std::string::npos) co_return std::string();
   Result<boost::json::value> message = parse_json_value(line, {.bytes_max = kMaxMcpMessageBytes});
   if (!message) co_return rpc_error("null", kParseError, message.error().message());

@@ -22,7 +22,7 @@
 #include "platform/settings/nearest_key.h"
 #include "platform/settings/project_sections.h"
 #include "skerry/base/internal/edition.h"
-#include "skerry/config/internal/small_file.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/config/yaml.h"
 #include "skerry/discovery/instance_traits.h"
 
@@ -233,7 +233,7 @@ void warn_of_unread_variables(const SettingValue& root, const ProjectSource& sou
         "manifests need");
   }
   if (root["env_file"].is_written() || !source.text.contains("${") || !is_file(root.rules().folder / ".env")) return;
-  const auto bytes = config::internal::read_small_file(root.rules().folder / ".env", config::kMaxYamlBytes);
+  const auto bytes = read_file(root.rules().folder / ".env", config::kMaxYamlBytes);
   Variables names;
   for (const EnvAssignment& entry : parse_env_file(bytes.value_or("")).value_or(std::vector<EnvAssignment>())) {
     if (entry.name != "PORT") names[entry.name] = "";

@@ -7,10 +7,10 @@
 #include "platform/release/release_request.h"
 #include "platform/supervisor/launch_view.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/internal/url.h"
 #include "skerry/base/utf8.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/disk/internal/replace_file.h"
 
 namespace skerry::platform::release {
@@ -47,7 +47,7 @@ bool looks_like_a_secret(const std::string& name, const std::string& value) {
 }
 
 Result<> add_env_file(const std::string& path, Variables& variables) {
-  const Result<std::string> bytes = config::internal::read_small_file(path, kMaxSettingsBytes);
+  const Result<std::string> bytes = read_file(path, kMaxSettingsBytes);
   if (!bytes) return fail(bytes.error());
   Result<std::vector<EnvAssignment>> entries = parse_env_file(*bytes);
   if (!entries) return fail(std::move(entries).error().annotate(path));
@@ -106,7 +106,7 @@ Result<std::string> stage_settings(const SettingsChange& change, const std::file
 }
 
 Result<SettingsChange> read_staged_settings(const std::filesystem::path& file) {
-  const Result<std::string> text = config::internal::read_small_file(file, kMaxJsonBytes);
+  const Result<std::string> text = read_file(file, kMaxJsonBytes);
   return text ? parse_json<SettingsChange>(*text) : fail(text.error());
 }
 

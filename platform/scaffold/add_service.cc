@@ -11,9 +11,9 @@
 
 #include "platform/scaffold/service_plan.h"
 #include "platform/scaffold/yaml_append.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/unique_fd.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::scaffold {
@@ -34,9 +34,7 @@ Result<fs::path> find_project(const fs::path& start) {
                                start.string()));
 }
 
-Result<std::string> read_text(const fs::path& path) {
-  return config::internal::read_small_file(path, config::kMaxYamlBytes);
-}
+Result<std::string> read_text(const fs::path& path) { return read_file(path, config::kMaxYamlBytes); }
 
 Result<std::string> read_for_editing(const fs::path& path) {
   Result<std::string> text = read_text(path);

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "platform/settings/fields.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/internal/references.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 #include "skerry/process/options.h"
 
@@ -159,7 +159,7 @@ Result<Variables> read_env_files(const std::vector<EnvFile>& files, const std::f
     if (is_fifo(status)) {
       return fail(Error::invalid_argument("{} is a pipe, which can be read only once; use a file", path.string()));
     }
-    const Result<std::string> bytes = config::internal::read_small_file(path, config::kMaxYamlBytes);
+    const Result<std::string> bytes = read_file(path, config::kMaxYamlBytes);
     if (!bytes) return fail(bytes.error());
     Result<> added = add_assignments(*bytes, folder, known, own);
     if (!added) return fail(std::move(added).error().annotate(path.string()));

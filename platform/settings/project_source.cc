@@ -12,8 +12,8 @@
 #include "platform/settings/overlay.h"
 #include "platform/settings/yaml_positions.h"
 #include "skerry/base/internal/number.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 #include "skerry/process/options.h"
 
@@ -219,7 +219,7 @@ Result<ProjectSource> source_of_document(const std::string& path, const std::str
 Result<ProjectSource> read_project_source(const std::string& path, bool reads_variables) {
   ProjectSource source{.files = layer_paths(path)};
   for (const std::string& file : source.files) {
-    Result<std::string> text = config::internal::read_small_file(file, config::kMaxYamlBytes);
+    Result<std::string> text = read_file(file, config::kMaxYamlBytes);
     if (!text) return fail(std::move(text));
     source.layers.push_back({file, *std::move(text)});
   }

@@ -9,11 +9,12 @@
 #include <algorithm>
 #include <cerrno>
 #include <cmath>
-#include <fstream>
 #include <iterator>
 #include <optional>
+#include <sstream>
 
 #include "platform/child/process.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/unique_fd.h"
 
@@ -24,7 +25,7 @@ namespace {
 constexpr int kCpuPeriodMicroseconds = 100'000;
 
 std::vector<std::string> words_in_file(const std::filesystem::path& path) {
-  std::ifstream file(path);
+  std::istringstream file(read_status_file(path));
   return {std::istream_iterator<std::string>(file), std::istream_iterator<std::string>()};
 }
 
@@ -97,10 +98,12 @@ std::vector<std::string> unenforced_limits(const ResourceLimits& limits, const C
 std::optional<std::uint64_t> used_memory(const Controller& memory, const std::string& name) {
   const std::filesystem::path group = memory.directory / name;
   std::uint64_t used = 0;
-  if (!(std::ifstream(group / (memory.is_version_2 ? "memory.current" : "memory.usage_in_bytes")) >> used))
+  if (!(std::istringstream(
+            read_status_file(group / (memory.is_version_2 ? "memory.current" : "memory.usage_in_bytes"))) >>
+        used))
     return std::nullopt;
   const std::string prefix = memory.is_version_2 ? "" : "total_";
-  std::ifstream statistics(group / "memory.stat");
+  std::istringstream statistics(read_status_file(group / "memory.stat"));
   std::uint64_t bytes = 0;
   for (std::string key; statistics >> key >> bytes;) {
     if (key == prefix + "active_file" || key == prefix + "inactive_file") used -= std::min(used, bytes);
@@ -141,7 +144,7 @@ std::vector<std::string> ControlGroup::member_files() const {
 }
 
 bool ControlGroup::ran_out_of_memory() const {
-  std::ifstream events(memory_events_);
+  std::istringstream events(read_status_file(memory_events_));
   for (std::string name, count; events >> name >> count;) {
     if (name == "oom_kill") return count != "0";
   }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/supervisor/process_usage.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -9,13 +8,13 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
+#include <sstream>
 #include <string>
 #include <vector>
 
 #include "skerry/base/internal/number.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/base/unique_fd.h"
 
 namespace skerry::platform {
 namespace {
@@ -41,10 +40,7 @@ std::array<std::uint64_t, N> leading_numbers(std::string_view text) {
 
 // Empty if the process has gone.
 std::string process_file(pid_t pid, std::string_view name) {
-  const UniqueFd file(::open(fmt::format("/proc/{}/{}", pid, name).c_str(), O_RDONLY | O_CLOEXEC));
-  std::array<char, 1024> buffer{};
-  const ssize_t size = file ? ::read(file.get(), buffer.data(), buffer.size()) : 0;
-  return {buffer.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0))};
+  return read_status_file(fmt::format("/proc/{}/{}", pid, name));
 }
 
 struct SessionMember {
@@ -113,7 +109,7 @@ GroupUsage usage_of(const std::vector<std::pair<pid_t, SessionMember>>& members)
 // The first line is "some avg10=0.00 avg60=0.00 avg300=0.00 total=MICROSECONDS".
 std::optional<double> pressure_seconds(const std::filesystem::path& path) {
   std::string line;
-  std::getline(std::ifstream(path), line);
+  std::getline(std::istringstream(read_status_file(path)), line);
   if (!line.starts_with("some ")) return std::nullopt;
   return static_cast<double>(leading_numbers<1>(line.substr(line.rfind('=') + 1))[0]) / 1e6;
 }
@@ -145,7 +141,7 @@ std::map<pid_t, GroupUsage> read_group_usage(std::span<const MeasuredGroup> grou
 
 HostUsage read_host_usage(const std::filesystem::path& root) {
   HostUsage usage;
-  std::ifstream times(root / "proc/stat");
+  std::istringstream times(read_status_file(root / "proc/stat"));
   for (std::string line; std::getline(times, line) && line.starts_with("cpu");) {
     if (!line.starts_with("cpu ")) {
       usage.cpus = usage.cpus.value_or(0) + 1;
@@ -158,7 +154,7 @@ HostUsage read_host_usage(const std::filesystem::path& root) {
   // In a container, the first is its own group, whose tasks also wait for their quota.
   usage.waiting_seconds = pressure_seconds(root / "sys/fs/cgroup/cpu.pressure");
   if (!usage.waiting_seconds) usage.waiting_seconds = pressure_seconds(root / "proc/pressure/cpu");
-  std::ifstream memory(root / "proc/meminfo");
+  std::istringstream memory(read_status_file(root / "proc/meminfo"));
   for (std::string line; !usage.available_bytes && std::getline(memory, line);) {
     const double bytes = 1024 * static_cast<double>(leading_numbers<2>(line)[1]);
     if (line.starts_with("MemTotal:")) usage.memory_bytes = bytes;

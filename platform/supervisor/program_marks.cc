@@ -14,7 +14,7 @@ namespace skerry::platform {
 Result<ProgramMarks> read_program_marks(const std::string& path) {
   constexpr std::size_t kMaxMarkBytes = 64;
   constexpr std::streamsize kBlockBytes = 64 * 1024;
-  std::ifstream file(path, std::ios::binary);
+  std::ifstream file(path, std::ios::binary);  // tidy: allow(read) a program is too large to hold
   // The end of the previous block, and then the current one.
   std::string window(kMaxMarkBytes + kBlockBytes, '\0');
   ProgramMarks marks;

@@ -1,5 +1,5 @@
 skerry_library(config
-  SRCS config_key.cc environment.cc layers.cc registry_source.cc yaml.cc internal/references.cc internal/small_file.cc
+  SRCS config_key.cc environment.cc layers.cc registry_source.cc yaml.cc internal/references.cc
   DEPS skerry::async skerry::etcd
   PRIVATE_DEPS yaml-cpp
   TESTS config_key_test.cc configuration_test.cc layers_test.cc registry_source_test.cc yaml_test.cc)

@@ -13,8 +13,8 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/json.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/config/registry/journal.h"
 #include "skerry/config/registry/keys.h"
 #include "skerry/config/secrets.h"
@@ -88,9 +88,8 @@ TEST_F(SubscriptionStart, uses_the_copy_during_an_outage_and_then_follows_the_re
   EXPECT_EQ(start(Start::kAccepted,
                   [&](Subscription&) -> Task<> {
                     member_->set_down(false);
-                    co_await skerry::testing::eventually([&] {
-                      return internal::read_small_file(options_.copy_file, 1'000).value_or("").ends_with("second");
-                    });
+                    co_await skerry::testing::eventually(
+                        [&] { return read_file(options_.copy_file, 1'000).value_or("").ends_with("second"); });
                   }),
             "second");
 }
@@ -204,7 +203,7 @@ TEST_F(SubscriptionStart, keeps_secrets_encrypted_and_cannot_use_the_copy_withou
   const Defer restore([] { ::unsetenv("SKERRY_SECRET_KEYS"); });
   publish(*KeyRing::parse(key)->encrypt("hunter2"));
   EXPECT_EQ(start(), "hunter2");
-  const std::string stored = *internal::read_small_file(options_.copy_file, 1'000);
+  const std::string stored = *read_file(options_.copy_file, 1'000);
   EXPECT_TRUE(has_secret(stored) && !stored.contains("hunter2")) << stored;
   EXPECT_EQ(std::filesystem::status(options_.copy_file.parent_path()).permissions(), std::filesystem::perms::owner_all);
   ::unsetenv("SKERRY_SECRET_KEYS");

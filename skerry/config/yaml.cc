@@ -14,9 +14,9 @@
 #include <sstream>
 #include <vector>
 
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/config/internal/yaml_dialect.h"
 
 namespace skerry::config {
@@ -313,9 +313,6 @@ Result<json::value> internal::parse_yaml_dialect(std::string_view bytes, SpellSc
   }
   const Result<std::string> text = decode_saved_text(bytes);
   if (!text) return fail(text.error());
-  if (text->contains('\0')) {
-    return fail(Error::invalid_argument("the text has NUL bytes: it is binary or mixes encodings; save it as UTF-8"));
-  }
   Outline outline;
   // yaml-cpp reports errors by throwing.
   try {
@@ -339,7 +336,7 @@ Result<boost::json::value> parse_yaml_as_strings(std::string_view text) {
 }
 
 Result<boost::json::value> read_yaml_file(const std::string& path) {
-  const Result<std::string> text = internal::read_small_file(path, kMaxYamlBytes);
+  const Result<std::string> text = read_file(path, kMaxYamlBytes);
   if (!text) return fail(text.error());
   Result<json::value> parsed = parse_yaml(*text);
   if (!parsed) return fail(std::move(parsed).error().annotate(path));

@@ -60,6 +60,10 @@ RULES = [
                   "Url", "url", "skerry/http/http1_parser.cc", "skerry/sql/sqlite/sqlite_backend.cc",
                   "skerry/grpc/validation/formats.cc", "platform/scaffold/templates.cc",
                   "platform/gateway/protection/mechanism.cc", "platform/operations/gateway/gateway_routes.cc"),
+    shared_helper("read", r"\bstd::i?fstream\b", "read_file or read_status_file", "read_file",
+                  "cmd/skerry-check-awaits/"),  # it is built before the library
+    shared_helper("bom", r"(?i)\\xef\\xbb\\xbf|\\ufeff", "without_bom or decode_saved_text", "saved_text",
+                  "skerry/http/server_sent_events.cc"),  # there, the mark may arrive in pieces
     # The gateway's cache has several entries for a key.
     shared_helper("lru", r"\.splice\(([\w.>-]+)\.(begin|end)\(\), \1,", "LruMap", "lru_map",
                   "platform/gateway/cache/cache_store.cc"),

@@ -31,6 +31,12 @@ class BannedCallsTest(unittest.TestCase):
         for line in ["std::jthread t;", "throw Error();", "auto* p = new Thing;", "delete p;"]:
             self.assertFalse(self.banned("skerry/async/a.cc", line), line)
 
+    def test_files_are_read_and_decoded_in_one_place(self):
+        for line in ["std::ifstream file(path);", "std::fstream(path) >> x;", r'text.starts_with("\xEF\xBB\xBF");']:
+            self.assertTrue(self.banned("skerry/net/a.cc", line), line)
+            self.assertFalse(self.banned("skerry/net/a_test.cc", line), line)
+        self.assertFalse(self.banned("skerry/net/a.cc", "std::ofstream file(path);"))
+
     def test_tests_do_not_sleep(self):
         for line in ["std::this_thread::sleep_for(1ms);", "usleep(10);", "::sleep(1);", "nanosleep(&t, nullptr);"]:
             self.assertTrue(self.banned("skerry/net/a_test.cc", line), line)

@@ -6,11 +6,11 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <iterator>
 #include <system_error>
 
 #include "platform/dashboard/page/built_in_page.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/http/media_type.h"
 
 namespace skerry::platform::dashboard {
@@ -23,21 +23,6 @@ std::string entity_tag_of(std::string_view bytes) {
   std::uint64_t hash = 0xcbf29ce484222325;
   for (const char byte : bytes) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
   return fmt::format("\"{:016x}-{:x}\"", hash, bytes.size());
-}
-
-Result<std::string> read_file(const fs::path& path, std::size_t bytes_max) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return fail(Error::unavailable("cannot open {}", path.string()));
-  std::string bytes;
-  std::array<char, 16 * 1024> chunk{};
-  while (file.read(chunk.data(), chunk.size()), file.gcount() > 0) {
-    bytes.append(chunk.data(), static_cast<std::size_t>(file.gcount()));
-    if (bytes.size() > bytes_max) {
-      return fail(Error::resource_exhausted("the dashboard UI exceeds {} bytes", kMaxPageBytes));
-    }
-  }
-  if (file.bad()) return fail(Error::unavailable("cannot read {}", path.string()));
-  return bytes;
 }
 
 Error cannot_list(const fs::path& directory, const std::error_code& error) {
@@ -96,6 +81,9 @@ Result<PageFiles> load_page(const fs::path& directory) {
       return fail(Error::resource_exhausted("the dashboard UI has more than {} files", kMaxPageFiles));
     }
     Result<std::string> bytes = read_file(entry->path(), bytes_left);
+    if (!bytes && bytes.error().code() == Code::kResourceExhausted) {
+      return fail(Error::resource_exhausted("the dashboard UI exceeds {} bytes", kMaxPageBytes));
+    }
     if (!bytes) return fail(std::move(bytes));
     bytes_left -= bytes->size();
     const std::string path = "/" + entry->path().lexically_relative(directory).generic_string();

@@ -11,8 +11,8 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/auth/internal/crypto.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/unique_fd.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/disk/internal/replace_file.h"
 #include "skerry/etcd/lock.h"
 #include "skerry/http/uri.h"
@@ -39,7 +39,7 @@ std::filesystem::path folder_for_server(const AcmeSettings& settings) {
 Result<std::string> read_file_if_present(const std::filesystem::path& path) {
   std::error_code unknown;
   if (!std::filesystem::exists(path, unknown) && !unknown) return std::string();
-  return config::internal::read_small_file(path, kMaxAcmeEntryBytes);
+  return read_file(path, kMaxAcmeEntryBytes);
 }
 
 /// Null while another holds the lock.

@@ -10,8 +10,8 @@
 #include "platform/project/service_entry.h"
 #include "platform/settings/fields.h"
 #include "platform/settings/objection.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/config/internal/references.h"
-#include "skerry/config/internal/small_file.h"
 
 namespace skerry::platform {
 namespace {
@@ -152,7 +152,7 @@ struct TriggerKeys {
                     "A file with the descriptor set of the protobuf types. `protoc --include_imports "
                     "--descriptor_set_out=FILE` writes it."))
       return;
-    Result<std::string> bytes = config::internal::read_small_file(fields.rules().folder / file, kMaxDescriptorSetBytes);
+    Result<std::string> bytes = read_file(fields.rules().folder / file, kMaxDescriptorSetBytes);
     trigger.descriptors = fields.lookup("descriptors").take(std::move(bytes)).value_or("");
   }
 };

@@ -5,8 +5,9 @@
 #include <cerrno>
 #include <fstream>
 
+#include "skerry/base/internal/read_file.h"
+#include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/config/internal/small_file.h"
 
 namespace skerry::platform::simulator {
 namespace {
@@ -14,11 +15,12 @@ namespace {
 constexpr std::size_t kMaxRegressionBytes = std::size_t{4} << 20;
 
 Result<std::string> regressions_text(const std::string& file) {
-  Result<std::string> text = config::internal::read_small_file(file, kMaxRegressionBytes);
+  Result<std::string> text = read_file(file, kMaxRegressionBytes);
   if (!text && text.error().code() == Code::kNotFound) return "";
-  if (text && text->contains('\0')) return fail(Error::invalid_argument("{}: save the file as UTF-8", file));
-  if (text && text->starts_with("\xEF\xBB\xBF")) text->erase(0, 3);
-  return text;
+  if (!text) return text;
+  // Not UTF-16, because lines are appended to the file.
+  if (text->contains('\0')) return fail(Error::invalid_argument("{}: save the file as UTF-8", file));
+  return decode_saved_text(*text);
 }
 
 }  // namespace
@@ -26,12 +28,11 @@ Result<std::string> regressions_text(const std::string& file) {
 Result<Regressions> read_regressions(const std::string& file) {
   const Result<std::string> text = regressions_text(file);
   if (!text) return fail(text.error());
-  const char line_end = text->contains('\n') ? '\n' : '\r';
   Regressions schedules;
   std::string_view rest = *text;
   for (int number = 1; !rest.empty(); ++number) {
-    std::string_view line = take_until(rest, line_end);
-    line = trim(take_until(line, '#'), " \t\r");
+    std::string_view line = take_until(rest, '\n');
+    line = trim(take_until(line, '#'), " \t");
     if (line.empty()) continue;
     if (!line.contains('=')) return fail(Error::invalid_argument("{}:{}: expected Suite.case=SCHEDULE", file, number));
     const std::string_view name = trim(take_until(line, '='));

@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "skerry/base/internal/number.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/process/options.h"
 
 namespace skerry::platform::simulator {
@@ -43,11 +44,6 @@ log_min_messages = fatal
 max_files_per_process = 64
 )";
 constexpr int kFirstVersionWithIoWorkers = 18;
-
-std::string text_of_file(const std::filesystem::path& path) {
-  std::ifstream file(path);
-  return {std::istreambuf_iterator<char>(file), {}};
-}
 
 // The entry whose name ends with the highest number.
 std::filesystem::path newest_in(const std::filesystem::path& folder, std::string_view prefix, const char* needed) {
@@ -124,7 +120,7 @@ Result<PostgresCluster> start_postgres(const std::filesystem::path& files, std::
   const Result<std::filesystem::path> copy = make_server_folder(files.filename().string() + "-copy");
   if (!copy) return fail(copy.error());
   if (Result<> copied = copy_server_folder(files, *copy); !copied) return fail(std::move(copied));
-  std::string version = text_of_file(*copy / "PG_VERSION");
+  std::string version = read_status_file(*copy / "PG_VERSION");
   std::erase(version, '\n');
   PrivateServer::Options options{
       {find_postgres_programs() / "postgres", "-D", ".", fmt::format("--max_connections={}", max_connections)},
@@ -135,7 +131,8 @@ Result<PostgresCluster> start_postgres(const std::filesystem::path& files, std::
     options.command.emplace_back("--io_method=sync");
   Result<std::unique_ptr<PrivateServer>> server = PrivateServer::start(options);
   if (!server) return fail(std::move(server));
-  Result<> ready = (*server)->wait_until([&] { return text_of_file(*copy / "postmaster.pid").contains("\nready"); });
+  Result<> ready =
+      (*server)->wait_until([&] { return read_status_file(*copy / "postmaster.pid").contains("\nready"); });
   if (!ready) return fail(std::move(ready));
   // The server has deleted these caches of the catalog, although they still hold.
   for (const std::filesystem::path& part :

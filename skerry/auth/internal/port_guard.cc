@@ -7,6 +7,7 @@
 
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/http/uri.h"
@@ -103,10 +104,7 @@ http::Handler PortGuard::around(http::Handler handler) const {
 }
 
 Result<std::string> parse_port_token(std::string_view text, std::string_view source) {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-  constexpr std::string_view kSpace = " \t\r\n";
-  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
-  text = trim(text, kSpace);
+  text = trim(without_bom(text), " \t\r\n");
   const bool is_printable = std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
   if (is_printable && text.size() >= kMinPortTokenBytes && text.size() <= kMaxPortTokenBytes) return std::string(text);
   return fail(Error::invalid_argument("{}: a token must have {} to {} printable ASCII characters and no spaces", source,

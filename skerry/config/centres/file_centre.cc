@@ -7,9 +7,9 @@
 #include <filesystem>
 
 #include "skerry/async/blocking.h"
+#include "skerry/base/internal/read_file.h"
 #include "skerry/config/centres/document_names.h"
 #include "skerry/config/internal/document_checks.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/disk/internal/replace_file.h"
 
 namespace skerry::config::internal {
@@ -37,7 +37,7 @@ Result<CentreLayer> read_files(const fs::path& folder, const std::string& path) 
       return fail(Error::unavailable("{} is a folder; check what is mounted there", name));
     }
     if (!fs::is_regular_file(status)) continue;
-    Result<std::string> text = read_small_file(name, kMaxDocumentBytes);
+    Result<std::string> text = read_file(name, kMaxDocumentBytes);
     if (!text && text.error().code() == Code::kNotFound) continue;
     if (!text) return fail(text.error());
     found.push_back({name, {format_by_extension(name).value_or(Format::kText), *std::move(text)}});

@@ -81,7 +81,7 @@ Result<> check_encoding(std::string& text, bool repairs_comments) {
   std::string_view rest = text;
   for (int number = 1; !rest.empty(); ++number) {
     const std::string_view line = take_until(rest, '\n');
-    if (line.contains('\0') || (!is_utf8(line) && !(repairs_comments && trim(line).starts_with('#')))) {
+    if (!is_utf8(line) && !(repairs_comments && trim(line).starts_with('#'))) {
       return fail(Error::invalid_argument("line {}: the document is not UTF-8 text; save it as UTF-8", number));
     }
     append_valid_utf8(checked, line);

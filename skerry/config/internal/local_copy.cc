@@ -4,8 +4,8 @@
 #include <string_view>
 #include <system_error>
 
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/json.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/config/registry/journal.h"
 #include "skerry/disk/internal/replace_file.h"
 #include "skerry/disk/internal/simulated_disk.h"
@@ -47,7 +47,7 @@ Result<Offer> read_local_copy(const std::filesystem::path& path, const std::stri
   if (simulated == nullptr && !std::filesystem::exists(path, unknown) && !unknown)
     return fail(Error::not_found("no {}", path.string()));
   const Result<std::string> bytes =
-      simulated != nullptr ? simulated->read(path, 0, kMaxLocalCopyBytes) : read_small_file(path, kMaxLocalCopyBytes);
+      simulated != nullptr ? simulated->read(path, 0, kMaxLocalCopyBytes) : read_file(path, kMaxLocalCopyBytes);
   if (!bytes) return fail(bytes.error());
   const std::size_t end = bytes->find('\n');
   const Result<CopyHead> head = parse_json<CopyHead>(std::string_view(*bytes).substr(0, end));

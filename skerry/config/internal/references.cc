@@ -4,9 +4,9 @@
 #include <cstdlib>
 #include <utility>
 
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::config::internal {
@@ -34,7 +34,7 @@ Result<std::string> resolve_reference(std::string_view reference, const std::fil
 }  // namespace
 
 Result<std::string> read_secret(const std::filesystem::path& path) {
-  Result<std::string> text = read_small_file(path, kMaxYamlBytes);
+  Result<std::string> text = read_file(path, kMaxYamlBytes);
   if (text) text = decode_saved_text(*text);
   while (text && text->ends_with('\n')) text->pop_back();
   return text;

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <cstdio>
 #include <fstream>
-#include <sstream>
 
+#include "skerry/base/internal/read_file.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/json.h"
@@ -31,13 +31,12 @@ Result<> write_contract(const std::string& path, std::vector<EventSchema> schema
 }
 
 Result<> check_contract(const std::string& path, const std::string& target, const std::vector<EventSchema>& schemas) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) {
+  const Result<std::string> bytes = read_file(path, kMaxJsonBytes);
+  if (!bytes && bytes.error().code() == Code::kNotFound) {
     return fail(Error::not_found("cannot read {}: build the target {} to write it, then commit it", path, target));
   }
-  std::ostringstream bytes;
-  bytes << file.rdbuf();
-  const Result<std::string> text = decode_saved_text(bytes.str());
+  if (!bytes) return fail(bytes.error());
+  const Result<std::string> text = decode_saved_text(*bytes);
   auto contract = text ? parse_json<std::vector<EventSchema>>(*text) : fail(text.error());
   if (!contract) {
     return fail(Error::invalid_argument("{} is not an event contract ({}): restore it, or build the target {}", path,

@@ -6,7 +6,9 @@
 
 #include <cerrno>
 #include <fstream>
+#include <sstream>
 
+#include "skerry/base/internal/read_file.h"
 #include "skerry/disk/internal/simulated_disk.h"
 #include "skerry/telemetry/log.h"
 
@@ -53,7 +55,7 @@ Result<> OwnSlot::check_count() const {
   const std::uint32_t count = given_.value_or(discovery::SlotNumber()).count;
   const std::string file = (directory_ / "").parent_path().string() + ".count";
   std::uint32_t before = 0;
-  std::ifstream(file) >> before;
+  std::istringstream(read_status_file(file)) >> before;
   if (before == count) return {};
   if (before != 0 && confirmed_count_ != std::to_string(count)) {
     return fail(Error::failed_precondition(
