@@ -229,6 +229,23 @@ TEST_F(SchedulerTest, a_run_that_ends_during_an_outage_of_the_database_is_not_re
   });
 }
 
+TEST_F(SchedulerTest, a_run_keeps_its_lease_when_the_clock_jumps_ahead) {
+  run([this]() -> Task<> {
+    co_await begin_run();
+    co_await start();
+    clock_.move(24h);
+    co_await instances_[1].jobs->idle_time();  // wakes it before the owner
+    // The turn that sees the jump also finds the next run due.
+    co_await eventually([this]() -> Task<bool> {
+      history_ = co_await jobs().history("job", 100);
+      co_return history_.runs.size() > 1;
+    });
+    for (const RunView& view : history_.runs) EXPECT_NE(view.state, "lost");
+    EXPECT_EQ(starts_.size(), 1U);
+    release_.set();
+  });
+}
+
 TEST_F(SchedulerTest, services_that_share_tables_keep_their_jobs_apart) {
   run([this]() -> Task<> {
     co_await jobs().set_paused("job", true);

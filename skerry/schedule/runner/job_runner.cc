@@ -79,7 +79,9 @@ Task<durable::NextLook> JobRunner::take_turn(Scope& scope) {
       if (attempt.end) decisions.end_attempt(key.first, key.second, *attempt.end, random_fraction());
     }
     // If this process was without the database, the owner of a run may have been too, and may have an end to record.
-    if (decided - stored_at_ > options().lease_timeout / 2) {
+    // If the clock has jumped ahead, the owner has had no time to renew its lease.
+    const auto half_lease = options().lease_timeout / 2;
+    if (decided - stored_at_ > half_lease || decisions.now() - stored_ms_ > half_lease.count()) {
       patient_until_ = decided + options().lease_timeout;
     }
     if (decided < patient_until_) {
@@ -91,6 +93,7 @@ Task<durable::NextLook> JobRunner::take_turn(Scope& scope) {
     return Result<>();
   });
   stored_at_ = decided;
+  stored_ms_ = stored.now();
   reporter_.report(stored);
   const std::string known = std::exchange(obstacle_, stored.obstacle());
   if (!obstacle_.empty() && obstacle_ != known) {

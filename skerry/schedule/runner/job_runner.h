@@ -67,6 +67,8 @@ class JobRunner {
   std::map<std::pair<std::string, int>, Attempt> attempts_;
   /// When a turn last succeeded, or else when the turns began.
   Moment stored_at_;
+  /// The database's time in that turn. Before it, nothing shows that the clock has not jumped.
+  std::int64_t stored_ms_ = 0;
   /// Until then, this process takes no run from another.
   Moment patient_until_ = Moment::min();
   /// That of the last turn, so that each is logged once.
