@@ -89,7 +89,20 @@ Task<std::vector<SagaSummary>> unknown_sagas(Runner& runner, std::int64_t limit)
   co_return sagas;
 }
 
+// The admin port lets anybody read, but the data is the users', and errors may quote it. A service without a token
+// shows both on its machine only.
+Result<bool> may_read_data(const http::Request& request) {
+  using skerry::internal::kServiceTokenVariable;
+  const char* variable = std::getenv(kServiceTokenVariable);  // NOLINT(concurrency-mt-unsafe): nothing sets it
+  const std::string token = skerry::internal::service_token_in(variable != nullptr ? variable : "");
+  if (token.empty()) return request.connection == nullptr || !skerry::internal::is_remote_inspection(request);
+  if (auth::internal::is_same_secret(request.headers.get("authorization").value_or(""), "Bearer " + token)) return true;
+  return fail(Error::unauthenticated("reading sagas needs the service's {}; send it as \"Authorization: Bearer TOKEN\"",
+                                     kServiceTokenVariable));
+}
+
 Task<http::Response> list(Runner& runner, http::Request request) {
+  const bool shows_data = co_await may_read_data(request);
   ListOptions options;
   options.state = co_await state_parameter(request);
   options.saga = co_await request.query_param("saga");
@@ -100,25 +113,21 @@ Task<http::Response> list(Runner& runner, http::Request request) {
     co_return Error::invalid_argument("known: expected false, with no other parameter than limit");
   }
   auto listing = known ? unknown_sagas(runner, options.limit) : list_sagas(runner, std::move(options));
-  const std::vector<SagaSummary> sagas = co_await std::move(listing);
+  std::vector<SagaSummary> sagas = co_await std::move(listing);
+  if (!shows_data) {
+    for (SagaSummary& saga : sagas) saga.reason.clear();
+  }
   co_return http::json(fmt::format(R"({{"sagas":{}}})", to_json(sagas)));
-}
-
-// The admin port lets anybody read, but the data is the users'. A service without a token shows it on its machine only.
-Result<bool> may_read_data(const http::Request& request) {
-  using skerry::internal::kServiceTokenVariable;
-  const char* variable = std::getenv(kServiceTokenVariable);  // NOLINT(concurrency-mt-unsafe): nothing sets it
-  const std::string token = skerry::internal::service_token_in(variable != nullptr ? variable : "");
-  if (token.empty()) return request.connection == nullptr || !skerry::internal::is_remote_inspection(request);
-  if (auth::internal::is_same_secret(request.headers.get("authorization").value_or(""), "Bearer " + token)) return true;
-  return fail(Error::unauthenticated("a saga's data needs the service's {}; send it as \"Authorization: Bearer TOKEN\"",
-                                     kServiceTokenVariable));
 }
 
 Task<http::Response> show(Runner& runner, http::Request request) {
   const bool shows_data = co_await may_read_data(request);
   SagaDetails details = co_await show_saga(runner, request.param("id"));
-  if (!shows_data) details.data = nullptr;
+  if (!shows_data) {
+    details.data = nullptr;
+    details.reason.clear();
+    for (StepProgress& step : details.steps) step.error.clear();
+  }
   co_return http::json(to_json(details));
 }
 

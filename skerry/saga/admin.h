@@ -12,8 +12,8 @@
 //   POST /debug/sagas/{id}/compensate?reason=TEXT                  {"id":"o17","state":"compensating"}
 //
 // The routes return 400 for an invalid query, 404 for an unknown id, 409 if there is nothing to retry or compensate,
-// and 503 if the saga's definition is not registered in this process. Showing one saga needs SKERRY_SERVICE_TOKEN as a
-// bearer token (401). A service without that variable shows `data` only to its own machine, and null to others.
+// and 503 if the saga's definition is not registered in this process. Reading needs SKERRY_SERVICE_TOKEN as a bearer
+// token (401). A service without that variable shows the data, reasons and errors only to its own machine.
 #pragma once
 
 #include <boost/describe/class.hpp>

@@ -91,6 +91,9 @@ TEST_F(SagaAdmin, shows_the_data_only_with_the_token) {
       const Answer shown = co_await ask("GET", "/debug/sagas/o3");
       EXPECT_EQ(shown.status, authorization_.ends_with("right") ? 200 : 401);
       EXPECT_EQ(json_text(shown.body).contains("pear"), shown.status == 200);
+      const Answer listed = co_await ask("GET", "/debug/sagas");
+      EXPECT_EQ(listed.status, shown.status);
+      EXPECT_EQ(json_text(listed.body).contains("shelf"), shown.status == 200);
     }
   });
 }
@@ -103,6 +106,10 @@ TEST_F(SagaAdmin, without_a_token_shows_the_data_only_to_its_own_machine) {
       connection_->peer = peer;
       const Answer shown = co_await ask("GET", "/debug/sagas/o3");
       EXPECT_EQ(shown.body.at("data").is_null(), connection_->peer.starts_with("192.0.2.2"));
+      const Answer listed = co_await ask("GET", "/debug/sagas");
+      const std::string seen = json_text(shown.body) + json_text(listed.body);
+      for (const char* error : {"shelf", "declined"})
+        EXPECT_EQ(seen.contains(error), connection_->peer.starts_with("192.0.2.1"));
     }
   });
 }
