@@ -31,7 +31,8 @@ enum class Mode : std::uint8_t {
 /// implicitly.
 struct Retry {
   /// Applies to the step's run. Compensations are retried until they succeed. A call that a crash or a stop has cut off
-  /// is repeated without using up an attempt. With 1, the step runs at most once: such a call counts as failed.
+  /// is repeated without using up an attempt. With 1, the step runs at most once: a stop waits for its call, and one
+  /// that a crash cuts off counts as failed.
   int max_attempts = 5;
   std::chrono::milliseconds first_delay{200};
   std::chrono::milliseconds max_delay{30'000};

@@ -3,8 +3,10 @@
 
 #include <algorithm>
 
+#include "skerry/async/internal/gate.h"
 #include "skerry/async/internal/other_workers.h"
 #include "skerry/async/internal/periodic.h"
+#include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/clock_jumps.h"
@@ -27,6 +29,13 @@ constexpr milliseconds kHouseInterval{5'000};
 /// How soon an instance learns of the timers and leases of instances on other machines.
 constexpr milliseconds kServerSweepInterval{1'000};
 
+/// How long a stop waits for the outcome of a call to be stored.
+constexpr milliseconds kOutcomeTimeout{5'000};
+constexpr milliseconds kDrainCheckInterval{20};
+
+bool calls_once(const StepPlan& step) { return step.run == Mode::kCall && step.retry.max_attempts == 1; }
+bool cannot_repeat(const PendingCall& call) { return calls_once(call.plan()) && !call.input.key.compensates(); }
+
 // SQLSTATE 08007 is "transaction resolution unknown".
 bool may_have_committed(const Error& error) { return error.detail("sqlstate") == "08007"; }
 
@@ -35,6 +44,25 @@ milliseconds pause_after(int failures) { return std::min(kMaxPause, kFirstPause 
 }  // namespace
 
 Task<> RunnerLoop::run() {
+  return race(skerry::internal::set_on_cancellation(&stopping_),
+              shielded(std::chrono::nanoseconds::max(), race(work(), drain())));
+}
+
+// Meanwhile, work() renews the leases and starts no calls.
+Task<> RunnerLoop::drain() {
+  co_await stopping_.wait();
+  milliseconds limit{0};
+  for (const Plan* plan : state_.plans()) {
+    for (const StepPlan& step : plan->steps) {
+      if (calls_once(step)) limit = std::max(limit, step.timeout + kOutcomeTimeout);
+    }
+  }
+  const auto began = steady_now();
+  while ((awaited_calls_ > 0 || !in_turn_.empty()) && std::chrono::floor<milliseconds>(steady_now() - began) < limit)
+    co_await sleep(kDrainCheckInterval);
+}
+
+Task<> RunnerLoop::work() {
   milliseconds sweep = state_.options().sweep;
   if (state_.database().engine() != sql::Engine::kSqlite) sweep = std::min(sweep, kServerSweepInterval);
   const auto report = [](const Error& error) {
@@ -126,6 +154,7 @@ Task<Transit> RunnerLoop::read_transit(std::string id) {
 }
 
 Task<std::optional<std::vector<PendingCall>>> RunnerLoop::turn_transaction(std::string id) {
+  if (stopping_.is_set()) co_return std::nullopt;
   const Transit transit = co_await read_transit(id);
   co_return co_await state_.database().transaction(
       [&](sql::Transaction& tx) -> Task<std::optional<std::vector<PendingCall>>> {
@@ -167,6 +196,7 @@ void RunnerLoop::begin(std::vector<PendingCall> calls) {
   for (PendingCall& call : calls) {
     ++calling_[call.input.key.saga];
     is_calling_ = true;
+    if (cannot_repeat(call)) ++awaited_calls_;
     scope_->go([this](PendingCall of) { return make_call(std::move(of)); }, std::move(call));
   }
 }
@@ -179,7 +209,10 @@ Task<> RunnerLoop::make_call(PendingCall call) {
     event.kind = refused ? EventKind::kRefused : EventKind::kFailed;
     event.reason = made.error().message();
   }
-  co_await conclude(call, std::move(event), made ? *std::move(made) : Change());
+  if (!cannot_repeat(call)) ++awaited_calls_;
+  Change change = made ? *std::move(made) : Change();
+  co_await conclude(call, std::move(event), std::move(change));
+  --awaited_calls_;
   const auto calling = calling_.find(call.input.key.saga);
   if (--calling->second == 0) calling_.erase(calling);
   is_calling_ = !calling_.empty();
@@ -224,6 +257,7 @@ Task<std::vector<PendingCall>> RunnerLoop::conclude_transaction(PendingCall call
        change = std::move(change)](sql::Transaction& tx) -> Task<std::vector<PendingCall>> {
         std::optional<Turn> turn = co_await Turn::load(state_, tx, call.input.key.saga);
         if (!turn || !turn->keep_lease(call.fence)) co_return std::vector<PendingCall>();
+        if (stopping_.is_set()) turn->hold_calls();
         const Result<std::string> fits = change ? turn->data_after(change) : std::string();
         SagaEvent told = event;
         if (!fits) told = {EventKind::kFailed, event.step, event.round, fits.error().message()};

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "skerry/async/scope.h"
+#include "skerry/async/sync.h"
 #include "skerry/saga/runner/state.h"
 #include "skerry/saga/runner/turn.h"
 
@@ -24,7 +25,7 @@ class RunnerLoop {
   RunnerLoop(const RunnerLoop&) = delete;
   RunnerLoop& operator=(const RunnerLoop&) = delete;
 
-  /// Runs until cancelled.
+  /// Runs until cancelled, and then until the calls that cannot be repeated have ended.
   Task<> run();
 
  private:
@@ -32,6 +33,9 @@ class RunnerLoop {
     int failures = 0;
     std::int64_t until_ms = 0;
   };
+
+  Task<> work();
+  Task<> drain();
 
   // The loop's children.
   Task<> renew();
@@ -43,7 +47,7 @@ class RunnerLoop {
   Task<std::int64_t> begin_turns_of(const Plan* plan, std::int64_t now_ms);
   Task<> take_turn(std::string id);
   Task<Transit> read_transit(std::string id);
-  /// Returns nullopt if another transaction is working on the saga.
+  /// Returns nullopt if another transaction is working on the saga, or the loop is stopping.
   Task<std::optional<std::vector<PendingCall>>> turn_transaction(std::string id);
   std::chrono::milliseconds defer(const std::string& id);
   Task<> disown(std::string id);
@@ -59,6 +63,9 @@ class RunnerLoop {
 
   RunnerState& state_;
   Scope* scope_ = nullptr;
+  Event stopping_;
+  /// The calls that cannot be repeated, and those whose outcome is being stored, which may start such a call.
+  std::size_t awaited_calls_ = 0;
   std::unordered_set<std::string> in_turn_;
   /// The last poll skipped due sagas (no capacity, or already in a turn), so poll again when that work finishes.
   bool passed_over_ = false;

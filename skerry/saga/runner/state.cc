@@ -4,6 +4,8 @@
 #include <unistd.h>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/clock_jumps.h"
+#include "skerry/base/internal/clock_shift.h"
 #include "skerry/base/internal/simulated_work.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -12,6 +14,17 @@ namespace skerry::saga::internal {
 RunnerState::RunnerState(sql::Database& database, RunnerOptions options)
     // Includes the PID, since a forked process continues its parent's random sequence.
     : database_(database), options_(std::move(options)), owner_(fmt::format("{}-{}", ::getpid(), random_id())) {}
+
+Task<JumpAhead> RunnerState::synchronize_clock(sql::Executor& executor) {
+  co_await clock_.synchronize(executor);
+  const std::lock_guard lock(jump_mutex_);
+  const std::int64_t wall_ms = clock_.now_ms();
+  const std::int64_t offset_ms =
+      wall_ms - skerry::internal::expiry_now().time_since_epoch() / std::chrono::milliseconds(1);
+  const std::chrono::milliseconds step(offset_ms - std::exchange(offset_ms_, offset_ms).value_or(offset_ms));
+  if (std::chrono::abs(step) >= skerry::internal::kMinClockJump) jump_ = {wall_ms - step.count(), step.count()};
+  co_return jump_;
+}
 
 Time RunnerState::now() const {
   if (options_.now) return options_.now();

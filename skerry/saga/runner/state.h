@@ -23,6 +23,15 @@ namespace skerry::saga::internal {
 
 using durable::kNever;
 
+/// A jump of the database's clock to a later time.
+struct JumpAhead {
+  std::int64_t from_ms = 0;
+  std::int64_t by_ms = 0;
+
+  /// Whether the clock showed this time before the jump.
+  bool follows(std::int64_t time_ms) const { return by_ms > 0 && time_ms < from_ms + by_ms / 2; }
+};
+
 class RunnerState {
  public:
   RunnerState(sql::Database& database, RunnerOptions options);
@@ -34,7 +43,8 @@ class RunnerState {
   /// This runner's lease owner ID. Changes on restart.
   const std::string& owner() const { return owner_; }
   /// Call before now(), which follows the database's clock so that all machines agree on leases and timers.
-  Task<std::int64_t> synchronize_clock(sql::Executor& executor) { return clock_.synchronize(executor); }
+  /// Returns the clock's last jump if this process has seen it and it went ahead.
+  Task<JumpAhead> synchronize_clock(sql::Executor& executor);
   Time now() const;
   std::int64_t now_ms() const { return now().time_since_epoch().count(); }
   SagaMetrics& metrics();
@@ -54,6 +64,11 @@ class RunnerState {
   const std::string owner_;
   std::map<std::pair<std::string, int>, AnyDefinition> definitions_;
   sql::internal::DatabaseClock clock_;
+  /// Guards the next two members.
+  std::mutex jump_mutex_;
+  /// The database's clock less the monotonic one, at the last synchronize_clock().
+  std::optional<std::int64_t> offset_ms_;
+  JumpAhead jump_;
   std::once_flag metrics_once_;
   std::optional<SagaMetrics> metrics_;
   durable::Alarm alarm_;

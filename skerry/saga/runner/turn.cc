@@ -21,11 +21,10 @@ std::string fit_for_row(std::string_view reason) {
   return fit;
 }
 
-// Keeps the time that each timer had left when the row was written.
-void move_timers_back(Progress& progress, std::int64_t by_ms) {
-  if (progress.deadline_ms) *progress.deadline_ms -= by_ms;
+void move_timers(Progress& progress, std::int64_t by_ms) {
+  if (progress.deadline_ms) *progress.deadline_ms += by_ms;
   for (StepProgress& step : progress.steps) {
-    if (step.due_ms) *step.due_ms -= by_ms;
+    if (step.due_ms) *step.due_ms += by_ms;
   }
 }
 
@@ -75,7 +74,7 @@ Turn::Turn(RunnerState& state, sql::Transaction& tx, const AnyDefinition& defini
 Task<std::optional<Turn>> Turn::load(RunnerState& state, sql::Transaction& tx, std::string id) {
   std::optional<SagaRow> row = co_await lock_row(tx, std::move(id));
   if (!row) co_return std::nullopt;
-  co_await state.synchronize_clock(tx);
+  const JumpAhead jump = co_await state.synchronize_clock(tx);
   const AnyDefinition* definition = state.find(row->definition, row->version);
   if (definition == nullptr) {
     co_return Error::unavailable(
@@ -90,9 +89,16 @@ Task<std::optional<Turn>> Turn::load(RunnerState& state, sql::Transaction& tx, s
         "when steps change",
         row->id, row->version, row->definition);
   }
-  if (const std::int64_t ahead_ms = row->changed_ms - state.now_ms();
-      ahead_ms > std::chrono::milliseconds(skerry::internal::kMinClockJump).count())
-    move_timers_back(*progress, ahead_ms);
+  // Timers and leases keep the time that they had left, whichever way the clock has jumped since the row was written.
+  if (const std::chrono::milliseconds ahead(row->changed_ms - state.now_ms());
+      ahead > skerry::internal::kMinClockJump) {
+    move_timers(*progress, -ahead.count());
+  } else if (jump.follows(row->changed_ms)) {
+    move_timers(*progress, jump.by_ms);
+  }
+  if (std::optional<std::int64_t>& end_ms = row->lease_until_ms;
+      end_ms && jump.follows(*end_ms - state.options().lease.count()))
+    *end_ms += jump.by_ms;
   co_return Turn(state, tx, *definition, *std::move(row), *std::move(progress));
 }
 

@@ -73,6 +73,8 @@ class Turn {
   Task<bool> claim();
   /// Lets the turn dispatch calls under the lease with this fencing token. Returns false if that lease is lost.
   bool keep_lease(std::int64_t fence);
+  /// Leaves new calls to the next owner of the saga.
+  void hold_calls() { may_call_ = false; }
   /// No command times out in a turn that lacks this.
   void set_transit(Transit transit) { transit_ = std::move(transit); }
   /// Returns the data after the change, which must not be null. Errors: INVALID_ARGUMENT if it cannot be stored.
