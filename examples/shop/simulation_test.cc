@@ -76,7 +76,8 @@ void expect_whole_orders(World& world) {
 void explore_shop(std::string_view mode, const std::string& database = {}) {
   ::setenv("SHOP_DATA", SHOP_FOLDER "/data", 1);  // NOLINT(concurrency-mt-unsafe): the test has one thread
   Books books;
-  skerry::sim::System system({.project_file = SHOP_FOLDER "/skerry.yaml", .max_clock_error = std::chrono::hours(6)});
+  skerry::sim::System system(
+      {.project_file = SHOP_FOLDER "/skerry.yaml", .max_clock_error = std::chrono::hours(6), .few_descriptors = true});
   const skerry::sim::SimulatedServiceOptions options{.environment = {{"SKERRY_DATABASE", database}}};
   system.service("user", set_up_user, options);
   system.service("inventory", set_up_inventory, options);

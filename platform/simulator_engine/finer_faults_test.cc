@@ -5,6 +5,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/queue/queue.h"
+#include "skerry/saga/runner.h"
 
 namespace skerry::platform::simulator {
 namespace {
@@ -53,6 +54,60 @@ TEST(FinerFaults, the_calls_between_services_and_single_links_fail) {
                                     {"cut/other:app:request/POST/act:1:9000", "OK 0"}})
     EXPECT_TRUE(passes(replay(system, "1," + fault), fmt::format("app: logged \"{}\"", seen))) << fault;
   EXPECT_TRUE(breaks(replay(system, "1,cut/nobody:app:time:1:1"), "the test is valid", "no nobody"));
+}
+
+TEST(FinerFaults, an_instance_that_is_short_of_descriptors_makes_no_more_calls) {
+  const sim::System system = system_with_two_peers();
+  const std::string both = "app: logged \"OK 204\"";
+  EXPECT_TRUE(passes(replay(system, "1"), both));
+  const sim::Report report = replay(system, "1,few-descriptors:app:request/POST/act:1:9000");
+  EXPECT_TRUE(passes(report, "fault: few-descriptors"));
+  EXPECT_FALSE(report.reached.contains(both));
+}
+
+// The user starts a saga with a deadline of a minute. Each of its two steps takes `step_time` and has one attempt.
+sim::System system_with_a_saga(std::chrono::seconds step_time) {
+  const sim::SetUp set_up = [step_time](Service& app) {
+    const auto sagas = std::make_shared<saga::Runner>(app.database());
+    app.on_start([sagas, step_time]() -> Task<> {
+      saga::Definition<Ping> trip("trip", 1);
+      trip.deadline(1min);
+      for (const char* name : {"book", "pay"}) {
+        trip.step(name).timeout(2min).retry({.max_attempts = 1}).run([step_time](saga::Call<Ping>&) -> Task<> {
+          co_await sleep(step_time);
+        });
+      }
+      co_await sagas->create_tables();
+      co_await sagas->add(trip);
+    });
+    app.background("sagas", [sagas] { return sagas->run(); });
+    app.post("/trip", [&app, sagas]() -> Task<> {
+      co_await app.database().transaction([&](sql::Transaction& tx) { return sagas->start(tx, "trip", "t1", Ping()); });
+    });
+  };
+  sim::System system({.arrival_interval = 0ms});
+  system.service("app", set_up);
+  system.users(1, [](World& world, int) -> Task<> {
+    co_await world.post("http://app/trip");
+    co_await sleep(20s);
+  });
+  system.eventually("outcome", [](World& world) {
+    world.note(
+        fmt::format("{} completed", world.number("app", "select count(*) from skerry_saga where state = 'completed'")));
+  });
+  return system;
+}
+
+TEST(FinerFaults, a_clock_that_jumps_ahead_does_not_end_the_deadline_of_a_saga) {
+  const std::string jump = "1,clock-skew:app:time:2000:10800000";
+  EXPECT_TRUE(passes(replay(system_with_a_saga(5s), jump), "note: 1 completed"));
+  const sim::Report late = replay(system_with_a_saga(70s), jump);
+  EXPECT_TRUE(passes(late));
+  EXPECT_FALSE(late.reached.contains("note: 1 completed"));
+}
+
+TEST(FinerFaults, a_stop_lets_the_only_attempt_of_a_step_finish_and_leaves_the_next_step) {
+  EXPECT_TRUE(passes(replay(system_with_a_saga(5s), "1,restart:app:time:2000:100"), "note: 1 completed"));
 }
 
 TEST(FinerFaults, one_instance_has_a_clock_of_its_own) {

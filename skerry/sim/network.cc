@@ -79,9 +79,11 @@ void Network::break_connections(const Host& host) {
   }
 }
 
-std::size_t Network::open_streams(const Host& host) const {
+std::size_t Network::open_streams(const Host& host) const { return open_streams(host.index()); }
+
+std::size_t Network::open_streams(std::size_t host) const {
   std::size_t count = 0;
-  for (const std::shared_ptr<Connection>& connection : connections()) count += connection->open_ends_at(host.index());
+  for (const std::shared_ptr<Connection>& connection : connections()) count += connection->open_ends_at(host);
   return count;
 }
 

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -68,12 +69,14 @@ class Network {
     HostNetwork* up = nullptr;
     /// The name of the outside server for which the host stands in, or empty.
     std::string outside_name = {};
+    std::optional<std::size_t> max_streams = {};
   };
 
   std::size_t add_host(std::string name);
   net::Address address_of(std::size_t host, std::uint16_t port) const;
   /// The index of the host with this address, as seen from `from`; hosts_.size() if there is none.
   std::size_t host_at(const net::Address& address, std::size_t from) const;
+  std::size_t open_streams(std::size_t host) const;
   bool is_cut(std::size_t from, std::size_t to) const { return cuts_.contains({from, to}); }
   /// Called when the host's process has ended. Its peers see their connections break only if `told` is true.
   void host_ended(std::size_t host, bool told);

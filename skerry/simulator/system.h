@@ -29,33 +29,34 @@
 namespace skerry::sim {
 
 enum class FaultKind : std::uint8_t {
-  kCrash,          ///< An instance is killed, and starts again later.
-  kPowerCut,       ///< All instances of a service stop, and their disk may lose what was not synced.
-  kPause,          ///< An instance freezes.
-  kPartition,      ///< An instance reaches nobody, and nobody reaches it.
-  kDelay,          ///< An instance's calls and answers arrive late; its events do not.
-  kReset,          ///< An instance's connections break.
-  kSlowDisk,       ///< Each disk access of an instance takes up to half a second.
-  kClockSkew,      ///< The wall clock of a service jumps forwards or backwards.
-  kRestart,        ///< An instance stops gracefully, and starts again later.
-  kRebalance,      ///< The consumer groups of a service reassign their partitions.
-  kDuplicate,      ///< The broker gets an event or a task a second time.
-  kLateEvent,      ///< One partition delivers late, so that others overtake it.
-  kRelease,        ///< A service is replaced by the version of System::release, one instance at a time.
-  kRollback,       ///< That release is taken back.
-  kHold,           ///< One request arrives late, even if its caller has left.
-  kRepeat,         ///< One request arrives a second time.
-  kRefuse,         ///< One request is answered with 503, and has no effect.
-  kThrottle,       ///< One request of a service is answered with 429, and has no effect.
-  kLostAnswer,     ///< One request has its effect, and is answered with 502.
-  kCutLink,        ///< An instance does not reach one other service or server.
-  kInstanceSkew,   ///< The wall clock of one instance jumps.
-  kPoint,          ///< A fault_point() returns true.
-  kConflict,       ///< A database server rolls a transaction back at its commit, and the body runs again.
-  kLostCommit,     ///< The outcome of a commit is unknown, and it has failed.
-  kUnknownCommit,  ///< The outcome of a commit is unknown, and it has succeeded.
-  kSlowCommit,     ///< A commit waits, so that later ones overtake it.
-  kReplicaLag,     ///< Database::replica() shows no new commits.
+  kCrash,           ///< An instance is killed, and starts again later.
+  kPowerCut,        ///< All instances of a service stop, and their disk may lose what was not synced.
+  kPause,           ///< An instance freezes.
+  kPartition,       ///< An instance reaches nobody, and nobody reaches it.
+  kDelay,           ///< An instance's calls and answers arrive late; its events do not.
+  kReset,           ///< An instance's connections break.
+  kSlowDisk,        ///< Each disk access of an instance takes up to half a second.
+  kClockSkew,       ///< The wall clock of a service jumps forwards or backwards.
+  kRestart,         ///< An instance stops gracefully, and starts again later.
+  kRebalance,       ///< The consumer groups of a service reassign their partitions.
+  kDuplicate,       ///< The broker gets an event or a task a second time.
+  kLateEvent,       ///< One partition delivers late, so that others overtake it.
+  kRelease,         ///< A service is replaced by the version of System::release, one instance at a time.
+  kRollback,        ///< That release is taken back.
+  kHold,            ///< One request arrives late, even if its caller has left.
+  kRepeat,          ///< One request arrives a second time.
+  kRefuse,          ///< One request is answered with 503, and has no effect.
+  kThrottle,        ///< One request of a service is answered with 429, and has no effect.
+  kLostAnswer,      ///< One request has its effect, and is answered with 502.
+  kCutLink,         ///< An instance does not reach one other service or server.
+  kInstanceSkew,    ///< The wall clock of one instance jumps.
+  kPoint,           ///< A fault_point() returns true.
+  kConflict,        ///< A database server rolls a transaction back at its commit, and the body runs again.
+  kLostCommit,      ///< The outcome of a commit is unknown, and it has failed.
+  kUnknownCommit,   ///< The outcome of a commit is unknown, and it has succeeded.
+  kSlowCommit,      ///< A commit waits, so that later ones overtake it.
+  kReplicaLag,      ///< Database::replica() shows no new commits.
+  kFewDescriptors,  ///< The instances of a service can have at most three connections open.
 };
 
 /// The checks that need no code.
@@ -108,6 +109,8 @@ struct SystemOptions {
   /// If positive, some runs start instances whose wall clocks are up to this far ahead or behind, at most a day. The
   /// clocks are set right before the rules are checked, and the system must come to rest without waiting that long.
   std::chrono::milliseconds max_clock_error{0};
+  /// Some runs start instances that are short of file descriptors for a while (FaultKind::kFewDescriptors).
+  bool few_descriptors = false;
 };
 
 struct SimulatedServiceOptions {

@@ -353,6 +353,18 @@ void Explorer::add_wrong_clocks(std::vector<Fault>& faults) {
   }
 }
 
+// The restart lets an instance open all its connections during the shortage.
+void Explorer::add_shortages(std::vector<Fault>& faults) {
+  if (!options_.few_descriptors || options_.without_faults.contains(FaultKind::kFewDescriptors)) return;
+  for (const std::string& service : targets_.services) {
+    if (!one_in(3)) continue;
+    const std::int64_t at = up_to(calm_.busy_ms / 2);
+    faults.push_back({FaultKind::kFewDescriptors, service, std::string(kAtTime), at, long_time()});
+    if (!options_.without_faults.contains(FaultKind::kRestart))
+      faults.push_back({FaultKind::kRestart, service, std::string(kAtTime), at + 1, up_to(longest_ms() / 64)});
+  }
+}
+
 Schedule Explorer::sweep(std::uint64_t seed, bool strikes_instances) {
   std::vector<Fault> faults;
   if (strikes_instances) {
@@ -363,6 +375,7 @@ Schedule Explorer::sweep(std::uint64_t seed, bool strikes_instances) {
   if (faults.size() < 2) return fresh(seed);
   add_lasting_faults(faults);
   add_wrong_clocks(faults);
+  add_shortages(faults);
   faults.resize(std::min(faults.size(), static_cast<std::size_t>(options_.max_sweep_faults)));
   Schedule schedule{.seed = seed};
   add_releases(schedule);
@@ -380,6 +393,7 @@ Schedule Explorer::next_kinds(std::uint64_t seed) {
       schedule.faults.push_back(completed(*placed));
   }
   add_wrong_clocks(schedule.faults);
+  add_shortages(schedule.faults);
   return schedule;
 }
 

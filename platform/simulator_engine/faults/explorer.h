@@ -106,6 +106,7 @@ class Explorer {
   void add_instance_faults(std::vector<Fault>& faults);
   void add_lasting_faults(std::vector<Fault>& faults);
   void add_wrong_clocks(std::vector<Fault>& faults);
+  void add_shortages(std::vector<Fault>& faults);
   Schedule sweep(std::uint64_t seed, bool strikes_instances);
   Schedule next_kinds(std::uint64_t seed);
 

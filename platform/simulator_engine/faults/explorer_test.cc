@@ -31,8 +31,9 @@ std::set<FaultKind> kinds_planned() {
 
 TEST(Explorer, plans_every_allowed_fault_as_a_schedule_that_survives_its_text) {
   const std::set<FaultKind> all = kinds_planned();
-  EXPECT_EQ(all.size(), kind_traits().size() - 1);
+  EXPECT_EQ(all.size(), kind_traits().size() - 2);
   EXPECT_FALSE(all.contains(FaultKind::kPause));
+  EXPECT_FALSE(all.contains(FaultKind::kFewDescriptors)) << "it needs its option";
 }
 
 TEST(Explorer, waits_for_results_and_then_strikes_where_a_run_has_found_something_new) {
@@ -116,6 +117,21 @@ TEST(Explorer, restarts_instances_with_clocks_that_are_hours_wrong_either_way) {
     }
   }
   EXPECT_EQ(directions.size(), 2U);
+}
+
+TEST(Explorer, restarts_instances_with_few_descriptors) {
+  Explorer explorer({.services = {"a", "b"}, .servers = {"_broker"}}, {.few_descriptors = true}, calm_experience());
+  int restarts = 0;
+  for (std::uint64_t seed = 0; seed < 24; ++seed) {
+    const Schedule schedule = explorer.plan(seed).value();
+    explorer.learn({});
+    EXPECT_EQ(parse_schedule(to_string(schedule)), schedule);
+    for (std::size_t i = 0; i + 1 < schedule.faults.size(); ++i) {
+      if (schedule.faults[i].kind == FaultKind::kFewDescriptors && schedule.faults[i + 1].kind == FaultKind::kRestart)
+        ++restarts;
+    }
+  }
+  EXPECT_GT(restarts, 2);
 }
 
 TEST(Explorer, aims_only_at_the_moments_of_the_users_who_take_part) {

@@ -37,7 +37,8 @@ constexpr auto kKinds = std::to_array<KindTraits>({{"crash", 4},
                                                    {"lost-commit", 2, kCommittingMoment, true},
                                                    {"unknown-commit", 3, kCommittingMoment, true},
                                                    {"slow-commit", 3, kCommittingMoment},
-                                                   {"replica-lag", 3}});
+                                                   {"replica-lag", 3},
+                                                   {"few-descriptors", 0}});
 
 std::optional<Fault> parse_fault(std::string_view text) {
   std::string_view peer = take_until(text, ':');

@@ -12,6 +12,7 @@ namespace skerry::platform::simulator {
 namespace {
 
 constexpr Millis kSlowDiskDelay{500};
+constexpr std::uint64_t kMaxFewDescriptors = 3;
 constexpr Millis kUsualDiskDelay{1};
 constexpr std::size_t kMaxMomentsOfService = 2'000;
 constexpr std::size_t kMaxFirstsOfRun = 2'000;
@@ -196,6 +197,8 @@ std::string FaultInjector::apply(const Fault& fault, Node& node) {
       databases_.begin_lag(*node.machine);
       heal_later("replica " + node.machine->name, time, [this, &node] { databases_.end_lag(*node.machine); });
       return "had its replica lag for " + lasting;
+    case FaultKind::kFewDescriptors:
+      return fmt::format("had descriptors for {} connections for {}", limit_descriptors(*node.machine, time), lasting);
     default:
       return "";
   }
@@ -213,6 +216,15 @@ void FaultInjector::cut_off(Node& node, Millis time, bool completely) {
     const std::string& name = other.machine->name;
     if (completely || !name.starts_with('_') || name == kUsers || name == kGateway) cut(node, other, time);
   }
+}
+
+std::size_t FaultInjector::limit_descriptors(const Machine& machine, Millis time) {
+  const std::size_t limit = random_below(kMaxFewDescriptors + 1);
+  for (const Node* node : machine.nodes) {
+    sim::Controls::limit_streams(*node->host, limit);
+    heal_later("descriptors " + node->name, time, [node] { sim::Controls::limit_streams(*node->host, std::nullopt); });
+  }
+  return limit;
 }
 
 void FaultInjector::heal_later(const std::string& key, Millis time, std::function<void()> heal) {

@@ -40,6 +40,8 @@ class FaultInjector {
   void note_first(const Moment& moment, const std::string& name, std::int64_t count);
   void cut(const Node& from, const Node& to, Millis time);
   void cut_off(Node& node, Millis time, bool completely);
+  /// Returns the limit that it has drawn.
+  std::size_t limit_descriptors(const Machine& machine, Millis time);
   /// Calls `heal` after `time`, unless another fault with the same key lasts longer.
   void heal_later(const std::string& key, Millis time, std::function<void()> heal);
 

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -33,6 +34,10 @@ class Controls {
   }
   static void on_unknown_host(Network& network, std::function<void(const std::string&)> tell) {
     network.on_unknown_host_ = std::move(tell);
+  }
+  /// A host with this many connections fails to open another, and refuses those that arrive. It outlasts a restart.
+  static void limit_streams(const Host& host, std::optional<std::size_t> limit) {
+    host.network_.hosts_[host.index()].max_streams = limit;
   }
   /// Removes one cut, and delivers what it held back.
   static void heal(const Host& from, const Host& to);

@@ -90,6 +90,11 @@ HostNetwork::~HostNetwork() = default;
 
 bool HostNetwork::is_down() const { return network_.hosts_[host_].up != this; }
 
+bool HostNetwork::lacks_descriptors() const {
+  const std::optional<std::size_t> limit = network_.hosts_[host_].max_streams;
+  return limit && network_.open_streams(host_) >= *limit;
+}
+
 std::uint16_t HostNetwork::next_port() { return last_port_ = last_port_ == kLastPort ? kFirstPort : last_port_ + 1; }
 
 net::Address HostNetwork::client_address(const net::Address& server) {
@@ -100,6 +105,7 @@ net::Address HostNetwork::client_address(const net::Address& server) {
 
 Task<std::unique_ptr<net::Stream>> HostNetwork::connect(net::Address address) {
   if (is_down()) co_return system_error(ENETDOWN, "connect").annotate(address.to_string());
+  if (lacks_descriptors()) co_return system_error(EMFILE, "socket").annotate(address.to_string());
   const std::size_t to = network_.host_at(address, host_);
   if (to == network_.hosts_.size() && network_.on_unknown_host_) network_.on_unknown_host_(address.ip());
   if (to == network_.hosts_.size()) co_return system_error(EHOSTUNREACH, "connect").annotate(address.to_string());
@@ -161,7 +167,7 @@ bool HostNetwork::skips_tls(const net::Address& server) const {
 bool HostNetwork::take_connection(const std::shared_ptr<Connection>& connection) {
   std::vector<SimulatedListener*> listeners = listeners_at(connection->place(Connection::kServer).address);
   std::erase_if(listeners, [](const SimulatedListener* listener) { return !listener->has_room(); });
-  if (listeners.empty()) return false;
+  if (listeners.empty() || lacks_descriptors()) return false;
   listeners[random_below(listeners.size())]->push(connection);
   return true;
 }

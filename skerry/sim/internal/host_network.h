@@ -35,6 +35,7 @@ class HostNetwork final : public net::Network {
  private:
   friend class SimulatedListener;
   bool is_down() const;
+  bool lacks_descriptors() const;
   std::vector<SimulatedListener*> listeners_at(const net::Address& address) const;
   std::uint16_t next_port();
   net::Address client_address(const net::Address& server);
