@@ -309,7 +309,10 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
       store->housekeeping->report_broker_outage();
   };
   Checkpoints checkpoints(handler.parts());
-  std::unique_ptr<RecordSource> source = source_of(std::move(consumer), std::move(admission), on_assignment);
+  std::set<std::string> names;
+  for (const auto& [name, topic] : handler.parts().topics) names.insert(name);
+  std::unique_ptr<RecordSource> source =
+      source_of(std::move(consumer), *admin_, std::move(names), std::move(admission), on_assignment);
   if (database_check_) source = checkpoints.around(std::move(source));
   Subscriber subscriber(std::move(source), handler,
                         {.limits = {.max_parallel = options_.max_parallel, .max_queued = options_.max_queued},

@@ -7,9 +7,12 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "skerry/async/task.h"
+#include "skerry/kafka/admin.h"
 #include "skerry/kafka/consumer.h"
 
 namespace skerry::events::internal {
@@ -36,8 +39,11 @@ class RecordSource {
 /// assignment. After an error, the consumer leaves its group and receive() returns the error.
 using Admission = std::function<Task<bool>()>;
 
-/// `admission` may be null. `on_assignment` is called whenever the consumer gets partitions.
-std::unique_ptr<RecordSource> source_of(std::shared_ptr<kafka::Consumer> consumer, Admission admission,
+/// `admission` may be null. `on_assignment` is called whenever the consumer gets partitions. The group commits in each
+/// of `topics` before it has read anything, so that the broker keeps their events for it. `admin` must outlive the
+/// source.
+std::unique_ptr<RecordSource> source_of(std::shared_ptr<kafka::Consumer> consumer, kafka::Admin& admin,
+                                        std::set<std::string> topics, Admission admission,
                                         std::function<void()> on_assignment);
 
 }  // namespace skerry::events::internal
