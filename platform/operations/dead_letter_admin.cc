@@ -153,8 +153,8 @@ Task<LetterPage> DeadLetterAdmin::list(std::string topic, std::string group, std
   const LetterPredicate matches = co_await predicate_of(filter, system_now());
   co_await check_topic(topic, group, false);
   LetterPage page;
-  page.letters = co_await letters_.list(std::move(topic), std::move(group), std::numeric_limits<std::size_t>::max());
-  std::erase_if(page.letters, std::not_fn(matches));
+  page.letters =
+      co_await letters_.list(std::move(topic), std::move(group), std::numeric_limits<std::size_t>::max(), matches);
   page.more = page.letters.size() > limit;
   if (page.more) page.letters.resize(limit);
   co_return page;

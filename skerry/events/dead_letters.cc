@@ -2,6 +2,7 @@
 #include "skerry/events/dead_letters.h"
 
 #include <algorithm>
+#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -32,11 +33,31 @@ void inherit_cause(DeathCertificate& death, const DeathCertificate& earlier) {
   death.key_held = key_held;
 }
 
+/// Which letters a reader returns, and how many bytes of their values it still has room for.
+struct LetterChoice {
+  std::function<bool(const DeadLetter&)> filter = nullptr;
+  std::size_t room_bytes = std::numeric_limits<std::size_t>::max();
+
+  /// Returns whether the letter is wanted. Drops the value of one that is not, or that does not fit.
+  bool admit(DeadLetter& letter) {
+    const bool is_wanted = !filter || filter(letter);
+    const std::size_t bytes = letter.record.value ? letter.record.value->size() : 0;
+    if (is_wanted && bytes <= room_bytes) {
+      room_bytes -= bytes;
+    } else {
+      letter.record.value.reset();
+      letter.truncated = true;
+    }
+    return is_wanted;
+  }
+};
+
 /// The unresolved letters of one partition of a dead letter topic, at most one for each event.
 struct UnresolvedLetters {
   std::map<std::int64_t, DeadLetter> letters;   // by offset
   std::map<std::string, std::int64_t> offsets;  // by event name
   std::set<RecordPosition> discarded;           // the original positions
+  std::set<std::int64_t> unwanted;              // offsets
   /// The end of the partition, or its first record that Skerry has not written.
   std::int64_t known_until = 0;
 
@@ -45,7 +66,7 @@ struct UnresolvedLetters {
     return letters.empty() ? known_until : std::min(known_until, letters.begin()->first);
   }
 
-  void take(kafka::Record record) {
+  void take(kafka::Record record, LetterChoice& choice) {
     if (const std::string* event = internal::resolved_event(record)) {
       if (const auto known = offsets.extract(*event)) letters.erase(known.mapped());
       return;
@@ -65,6 +86,7 @@ struct UnresolvedLetters {
       if (const auto earlier = letters.extract(std::exchange(latest, offset))) {
         inherit_cause(letter->death, earlier.mapped().death);
       }
+      if (!choice.admit(*letter)) unwanted.insert(offset);
       letters.emplace(offset, *std::move(letter));
     } else {
       known_until = std::min(known_until, offset);
@@ -83,7 +105,7 @@ Task<std::vector<kafka::TopicPartition>> partitions_of_queue(kafka::Admin& admin
   co_return partitions;
 }
 
-Task<UnresolvedLetters> read_unresolved(kafka::Admin& admin, kafka::TopicPartition where) {
+Task<UnresolvedLetters> read_unresolved(kafka::Admin& admin, kafka::TopicPartition where, LetterChoice* choice) {
   const kafka::Watermarks marks = co_await admin.watermarks(where);
   UnresolvedLetters found;
   found.known_until = marks.end;
@@ -91,22 +113,22 @@ Task<UnresolvedLetters> read_unresolved(kafka::Admin& admin, kafka::TopicPartiti
     auto records = co_await admin.read_range(where, next, marks.end);
     if (records.empty()) break;
     next = records.back().offset + 1;
-    for (kafka::Record& record : records) found.take(std::move(record));
+    for (kafka::Record& record : records) found.take(std::move(record), *choice);
   }
   co_return found;
 }
 
 // Adds the original positions of the unresolved and the discarded letters to `unhandled`, which may be null.
-Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string queue,
+Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string queue, LetterChoice choice,
                                              std::set<RecordPosition>* unhandled = nullptr) {
   const std::vector<kafka::TopicPartition> partitions = co_await partitions_of_queue(admin, std::move(queue));
   std::vector<DeadLetter> letters;
   for (const kafka::TopicPartition& where : partitions) {
-    UnresolvedLetters found = co_await read_unresolved(admin, where);
+    UnresolvedLetters found = co_await read_unresolved(admin, where, &choice);
     if (unhandled != nullptr) unhandled->merge(found.discarded);
     for (auto& [offset, letter] : found.letters) {
       if (unhandled != nullptr) unhandled->insert(letter.death.position);
-      letters.push_back(std::move(letter));
+      if (!found.unwanted.contains(offset)) letters.push_back(std::move(letter));
     }
   }
   co_return letters;
@@ -121,7 +143,8 @@ Task<> delete_up_to(kafka::Admin& admin, kafka::TopicPartition where, std::int64
 Task<> try_delete_resolved(kafka::Admin& admin, std::string topic, std::string group) {
   const auto partitions = co_await partitions_of_queue(admin, dead_letter_topic(topic, group));
   for (const kafka::TopicPartition& where : partitions) {
-    const UnresolvedLetters found = co_await read_unresolved(admin, where);
+    LetterChoice no_values{.room_bytes = 0};
+    const UnresolvedLetters found = co_await read_unresolved(admin, where, &no_values);
     co_await delete_up_to(admin, where, found.first_needed());
   }
   const std::string retries = retry_topic(topic, group);
@@ -279,7 +302,9 @@ Task<std::vector<DeadLetterQueue>> DeadLetters::queues() {
   for (const kafka::TopicDescription& topic : co_await admin_.topics()) {
     if (!topic.name.ends_with(kSuffix)) continue;
     // The name cannot be split unambiguously into topic and group, so take both from the letters.
-    for (const DeadLetter& letter : co_await all_unresolved(admin_, topic.name)) {
+    LetterChoice no_values{.room_bytes = 0};
+    const std::vector<DeadLetter> letters = co_await all_unresolved(admin_, topic.name, std::move(no_values));
+    for (const DeadLetter& letter : letters) {
       ++counts[{letter.death.position.topic, letter.death.group}];
     }
   }
@@ -290,8 +315,10 @@ Task<std::vector<DeadLetterQueue>> DeadLetters::queues() {
   co_return queues;
 }
 
-Task<std::vector<DeadLetter>> DeadLetters::list(std::string topic, std::string group, std::size_t limit) {
-  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group));
+Task<std::vector<DeadLetter>> DeadLetters::list(std::string topic, std::string group, std::size_t limit,
+                                                std::function<bool(const DeadLetter&)> filter) {
+  LetterChoice choice{.filter = std::move(filter), .room_bytes = kMaxListedDeadLetterBytes};
+  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group), std::move(choice));
   if (letters.size() > limit) letters.resize(limit);
   co_return letters;
 }
@@ -326,7 +353,7 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
   internal::Resolutions resolutions(producer_, admin_, dead_letter_topic(topic, group), true);
   co_await resolutions.start();
   std::set<RecordPosition> unhandled;
-  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group), &unhandled);
+  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group), LetterChoice(), &unhandled);
   letters = co_await selected(topic, group, std::move(letters), selection);
   // Counted before the filter, so that no letter that it leaves out is taken along as the rest of its key.
   std::map<std::string, std::size_t> left_of_key;
@@ -350,7 +377,7 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
 Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, DeadLetterSelection selection) {
   internal::Resolutions resolutions(producer_, admin_, dead_letter_topic(topic, group), false);
   co_await resolutions.start();
-  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group));
+  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group), LetterChoice());
   letters = co_await selected(topic, group, std::move(letters), selection);
   if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
   internal::RedriveRouter router(admin_, topic, group, letters);

@@ -60,6 +60,8 @@ struct DeadLetterSelection {
 
 /// The default limit of list().
 inline constexpr std::size_t kMaxListedDeadLetters = 1'000;
+/// How many bytes of values list() returns.
+inline constexpr std::size_t kMaxListedDeadLetterBytes = std::size_t{16} << 20;
 
 /// Thread-safe. The producer and the admin client must outlive this object.
 class DeadLetters {
@@ -71,8 +73,10 @@ class DeadLetters {
   /// Returns the existing dead letter queues.
   Task<std::vector<DeadLetterQueue>> queues();
   /// Returns the first `limit` unresolved dead letters of a topic and group, sorted by partition and offset. Empty if
-  /// there has never been one.
-  Task<std::vector<DeadLetter>> list(std::string topic, std::string group, std::size_t limit = kMaxListedDeadLetters);
+  /// there has never been one. A `filter` chooses among them. The letters that exceed kMaxListedDeadLetterBytes are
+  /// marked as truncated and lack their value, which show() returns.
+  Task<std::vector<DeadLetter>> list(std::string topic, std::string group, std::size_t limit = kMaxListedDeadLetters,
+                                     std::function<bool(const DeadLetter&)> filter = nullptr);
   /// Returns one dead letter, unless it has been deleted. Errors: NOT_FOUND.
   Task<DeadLetter> show(std::string topic, std::string group, std::int32_t partition, std::int64_t offset);
 

@@ -740,6 +740,38 @@ TEST_F(EventsOnBroker, a_service_orders_moved_keys_if_its_code_says_so_and_its_o
   });
 }
 
+TEST_F(EventsOnBroker, a_group_commits_before_its_first_event_so_that_the_broker_keeps_its_events) {
+  run([this]() -> Task<> {
+    co_await with_subscriber<Paid>([&]() -> Task<> {
+      std::vector<kafka::PartitionOffset> commits;
+      co_await until([&]() -> Task<bool> {
+        commits = co_await admin_->committed("order");
+        co_return !commits.empty();
+      });
+      EXPECT_EQ(commits.at(0).partition.topic, "orders");
+      EXPECT_EQ(commits.at(0).offset, 0);
+    });
+  });
+}
+
+TEST_F(EventsOnBroker, a_list_of_letters_is_bounded_in_bytes) {
+  run([this]() -> Task<> {
+    constexpr std::size_t kBytes = 900'000;
+    constexpr std::size_t kCount = events::kMaxListedDeadLetterBytes / kBytes + 1;
+    for (std::size_t i = 1; i <= kCount; ++i) co_await write_letter(std::to_string(i), kBytes, false);
+    events::DeadLetters letters(*producer_, *admin_);
+    const std::vector<events::DeadLetter> listed = co_await letters.list("orders", "order");
+    EXPECT_EQ(listed.size(), kCount);
+    EXPECT_EQ(std::ranges::count(listed, true, &events::DeadLetter::truncated), 1);
+    const auto lacks_value = std::ranges::find(listed, true, &events::DeadLetter::truncated);
+    if (lacks_value == listed.end()) co_return;
+    EXPECT_FALSE(lacks_value->record.value);
+    const auto has_its_key = [&](const events::DeadLetter& one) { return one.record.key == lacks_value->record.key; };
+    const std::vector<events::DeadLetter> chosen = co_await letters.list("orders", "order", kCount, has_its_key);
+    EXPECT_TRUE(chosen.size() == 1 && chosen[0].record.value);
+  });
+}
+
 TEST_F(EventsOnBroker, a_retired_group_can_be_deleted) {
   run([this]() -> Task<> {
     const std::vector<kafka::PartitionOffset> place{{{"orders", 0}, 0}};
