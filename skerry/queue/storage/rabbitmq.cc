@@ -38,14 +38,17 @@ bool differs_in_an_argument(const Result<amqp::QueueStatus>& declared) {
 Task<amqp::QueueStatus> declare_or_adopt(amqp::Client client, amqp::QueueSpec spec) {
   Result<amqp::QueueStatus> declared = co_await client.declare_queue(spec).result();
   if (!differs_in_an_argument(declared)) co_return co_await std::move(declared);
-  // Our own arguments may hide that the queue has another type.
+  // Only a queue without arguments is safe to use: nothing tells whether others include one that drops tasks.
   spec.arguments.clear();
   const Result<amqp::QueueStatus> plain = co_await client.declare_queue(spec).result();
-  if (!plain && !differs_in_an_argument(plain)) co_return plain.error();
-  const std::string_view refusal = declared.error().message();
-  log::warning("using a queue that exists with other arguments; make sure that its limits drop no tasks",
-               {{"queue", spec.name}, {"difference", refusal.substr(refusal.find("inequivalent"))}});
-  co_return co_await client.queue_status(spec.name);
+  if (differs_in_an_argument(plain)) {
+    co_return Error(declared.error())
+        .annotate("the queue has arguments that may drop tasks; move its tasks, delete it, and set limits by a policy");
+  }
+  if (!plain) co_return plain.error();
+  log::warning("using a queue without x-delivery-limit; on RabbitMQ 4, raise its delivery-limit with a policy",
+               {{"queue", spec.name}});
+  co_return *plain;
 }
 
 class RabbitLease final : public Lease {

@@ -718,6 +718,16 @@ TEST_F(RabbitQueue, a_queue_that_the_broker_has_lost_is_named_with_the_remedy) {
   });
 }
 
+TEST_F(RabbitQueue, a_queue_whose_arguments_may_drop_tasks_is_refused) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    const amqp::Client client = co_await amqp::Client::make({.url = options_.amqp});
+    const Jobs expiring(broker_, jobs.name() + "-expiring");
+    const amqp::QueueSpec spec{.name = expiring.name(), .quorum = true, .arguments = {{"x-message-ttl", 1000}}};
+    co_await client.declare_queue(spec);
+    co_await expect_error(expiring.work(record()), Code::kFailedPrecondition, "may drop tasks");
+  });
+}
+
 TEST_F(RabbitQueue, pika_pushes_and_works_and_a_deleted_queue_is_declared_again) {
   with_queue(
       [&](Jobs jobs) -> Task<> {
