@@ -74,6 +74,23 @@ TEST_F(QueryTest, a_string_in_a_column_of_bytes_keeps_its_backslashes) {
   });
 }
 
+TEST_F(QueryTest, strings_in_an_array_of_bytes_keep_their_backslashes) {
+  with_database([](Database& db) -> Task<> {
+    if (db.engine() != Engine::kPostgres) co_return;
+    const std::vector<std::string> strings{"plain", R"(a\\b)", R"(\x414243)", R"(\101)", R"(C:\"dir"\)"};
+    std::vector<Blob> blobs;
+    blobs.reserve(strings.size());
+    for (const std::string& bytes : strings) blobs.push_back({bytes});
+    co_await db.execute("create table parts (id int, bytes bytea[], texts text[])");
+    co_await db.execute("insert into parts values (1, ?, ?)", strings, strings);
+    co_await db.execute("insert into parts values (2, ?, ?)", blobs, strings);
+    co_await expect_equal(db.exactly_one<int>("select count(distinct bytes) from parts"), 1);
+    co_await expect_equal(
+        db.exactly_one<int>("select count(*) from parts where id > ? and bytes[3] in (?)", 0, strings), 2);
+    co_await expect_equal(db.exactly_one<std::string>("select texts[3] from parts where id = 1"), strings[2]);
+  });
+}
+
 TEST_F(QueryTest, a_column_with_the_current_time_as_its_default_is_added_to_a_table_with_rows) {
   with_pets([](Database& db) -> Task<> {
     const std::string type = db.engine() == Engine::kMysql ? "datetime" : "timestamptz";
@@ -98,6 +115,10 @@ TEST_F(QueryTest, a_date_column_on_postgresql_refuses_a_time_of_day) {
     co_await db.execute("insert into days values (?)", midnight);
     for (const char* sql : {"insert into days values (?)", "update days set day = ?"})
       co_await expect_error_with("pass a Date", db.execute(sql, midnight + 1h));
+    const std::vector<std::string> columns{"day"};
+    const std::vector<std::vector<Value>> rows{values(midnight), values(midnight + 1h)};
+    co_await expect_error_with("pass a Date",
+                               db.transaction([&](Transaction& tx) { return tx.copy_rows("days", columns, rows); }));
     co_await db.execute("update days set day = ?::date", midnight + 1h);
     co_await expect_equal(db.exactly_one<Timestamp>("select day from days"), midnight);
   });

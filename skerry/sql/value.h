@@ -69,7 +69,8 @@ Value to_value(std::optional<T> value);
 
 /// What a Value does not say about the C++ type that it came from.
 struct ArgumentType {
-  enum class Kind : std::int64_t { kPlain, kBool, kDecimal, kUuid, kTimestamp, kDate, kDuration };
+  /// kEscapedList is an array of strings that have backslashes.
+  enum class Kind : std::int64_t { kPlain, kBool, kDecimal, kUuid, kTimestamp, kDate, kDuration, kEscapedList };
   Kind kind = Kind::kPlain;
   /// A duration's unit, as a fraction of a second.
   std::int64_t numerator = 1, denominator = 1;

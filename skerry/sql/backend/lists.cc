@@ -35,6 +35,14 @@ Result<std::vector<Value>> elements_of(const Value& list) {
   return elements;
 }
 
+// Precondition: is_list(list).
+bool is_escaped_list(const Value& list) {
+  if (!without_list_mark(std::get<std::string>(list)).contains(R"(\\)")) return false;
+  const Result<std::vector<Value>> elements = elements_of(list);
+  return elements &&
+         std::ranges::none_of(*elements, [](const Value& one) { return std::holds_alternative<Blob>(one); });
+}
+
 // What surrounds a placeholder.
 class Surroundings {
  public:
@@ -171,13 +179,15 @@ std::string_view without_list_mark(std::string_view text) {
   return text.substr(0, text.rfind('}') + 1);
 }
 
-// Among arrays, only one of durations has two forms.
+// Among arrays, only those of durations and of strings with backslashes have two forms.
 void remove_marks(Engine engine, std::vector<Value>& arguments) {
   for (Value& argument : arguments) {
     const ArgumentType type = type_of(argument);
     if (is_list(argument)) {
+      const bool is_escaped = engine == Engine::kPostgres && is_escaped_list(argument);
       auto& text = std::get<std::string>(argument);
       text.resize(without_list_mark(text).size());
+      if (is_escaped) argument = with_type(std::move(argument), {Kind::kEscapedList});
       if (engine == Engine::kPostgres && type.kind == Kind::kDuration) argument = with_type(std::move(argument), type);
     } else if (engine == Engine::kSqlite && type.kind != Kind::kPlain && type.kind != Kind::kDuration &&
                type.kind != Kind::kDecimal && !is_midnight(argument)) {

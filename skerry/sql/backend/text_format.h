@@ -25,6 +25,7 @@ enum class TypeOid : unsigned {
   kJson = 114,
   kFloat4 = 700,
   kFloat8 = 701,
+  kByteaArray = 1001,
   kInt2Array = 1005,
   kInt4Array = 1007,
   kTextArray = 1009,

@@ -43,6 +43,7 @@ SampleType type_of_sample(const Value& sample) {
     case ArgumentType::Kind::kDuration:
       return {"a duration", {kInteger, kReal, kNumeric, kSpan, kText}};
     case ArgumentType::Kind::kPlain:
+    case ArgumentType::Kind::kEscapedList:
       break;
   }
   if (const auto* integer = std::get_if<std::int64_t>(&sample))

@@ -28,7 +28,7 @@ TypeOid own_type(const Value& argument) {
     return std::in_range<std::int32_t>(*number) ? kInt4 : kInt8;
   if (std::holds_alternative<double>(argument)) return kFloat8;
   // Indexed by Kind.
-  constexpr std::array kTypes{kNone, kBool, kNumeric, kUuid, kTimestampTz, kDate, kInterval};
+  constexpr std::array kTypes{kNone, kBool, kNumeric, kUuid, kTimestampTz, kDate, kInterval, kNone};
   const TypeOid type = kTypes.at(static_cast<std::size_t>(type_of(argument).kind));
   return type == kInterval && std::get<std::string>(argument).starts_with('{') ? kIntervalArray : type;
 }
@@ -36,7 +36,17 @@ TypeOid own_type(const Value& argument) {
 // The text of a bytea has escapes, which would be decoded.
 bool has_backslash(const Value& argument) {
   const auto* text = std::get_if<std::string>(&argument);
-  return text != nullptr && text->contains('\\') && type_of(argument).kind == Kind::kPlain;
+  const Kind kind = type_of(argument).kind;
+  return kind == Kind::kEscapedList || (kind == Kind::kPlain && text != nullptr && text->contains('\\'));
+}
+
+// Precondition: the argument is a Kind::kEscapedList.
+std::string as_bytea_array(const Value& strings) {
+  std::vector<Value> elements = parse_array(plain_value(strings), TextKind::kText).value();
+  for (Value& element : elements) {
+    if (auto* text = std::get_if<std::string>(&element)) element = Blob{std::move(*text)};
+  }
+  return format_array(elements, TextKind::kBlob);
 }
 
 // For a time, of a day.
@@ -286,7 +296,9 @@ std::vector<Value> wire_values(const StatementText& text, std::span<const Value>
     if (own.kind == Kind::kDuration && takes_duration(type)) {
       plain.emplace_back(as_intervals(without_type(std::get<std::string>(arguments[i])), own));
     } else if (type == kBytea && has_backslash(arguments[i])) {
-      plain.emplace_back(Blob{std::get<std::string>(arguments[i])});
+      plain.emplace_back(Blob{std::string(without_type(std::get<std::string>(arguments[i])))});
+    } else if (type == kByteaArray && own.kind == Kind::kEscapedList) {
+      plain.emplace_back(as_bytea_array(arguments[i]));
     } else if (unit > 0 && own_type(arguments[i]) == kInterval) {
       plain.emplace_back(count_in_unit(arguments[i], unit));
     } else if (own.kind == Kind::kBool && (meets_words || is_among(type, {kJson, kJsonb}))) {

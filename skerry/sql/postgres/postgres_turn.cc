@@ -9,6 +9,7 @@
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
+#include "skerry/sql/backend/typed_value.h"
 #include "skerry/sql/postgres/error.h"
 
 namespace skerry::sql::internal::postgres {
@@ -359,8 +360,18 @@ Task<TypeList> PostgresTurn::column_types(std::string target, std::size_t count)
 
 Task<std::int64_t> PostgresTurn::copy_rows(std::string target, std::vector<std::vector<Value>> rows) {
   TypeList types;
-  if (std::ranges::any_of(rows, [](const auto& row) { return std::ranges::any_of(row, has_several_forms); }))
+  const auto has_time = [](const Value& one) { return type_of(one).kind == Kind::kTimestamp && !is_midnight(one); };
+  const auto needs_type = [&](const Value& one) { return has_several_forms(one) || has_time(one); };
+  if (std::ranges::any_of(rows, [&](const auto& row) { return std::ranges::any_of(row, needs_type); }))
     types = co_await column_types(target, rows[0].size());
+  for (std::size_t i = 0; i < types.size(); ++i) {
+    if (TypeOid{types[i]} != TypeOid::kDate ||
+        std::ranges::none_of(rows, [&](const auto& row) { return has_time(row[i]); }))
+      continue;
+    co_await report_hazard(database_.strict,
+                           argument_problem(i, "is a time, of which a date column would keep only the day; pass a Date",
+                                            "copy " + target));
+  }
   std::size_t next = 0;
   co_return co_await run_simple(fmt::format("copy {} from stdin", target),
                                 [&]() -> Task<std::string> {
