@@ -31,9 +31,15 @@ Result<> validate_message(const google::protobuf::Message& message) {
   return check(validation::MessageRules::make(type));
 }
 
+Result<> internal::check_rules_of(const google::protobuf::Descriptor& type) {
+  const auto& rules = rules_of_generated(type);
+  if (!rules) return fail(Error(rules.error()));
+  return {};
+}
+
 internal::RequestCheck internal::request_check(const google::protobuf::Descriptor& type) {
   const auto& rules = rules_of_generated(type);
-  SKERRY_CHECK(rules.has_value(), rules.error().message().c_str());
+  if (!rules) return validate_message;
   return [&rules](const google::protobuf::Message& request) { return rules->check(request); };
 }
 

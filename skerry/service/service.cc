@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/base/internal/text.h"
+#include "skerry/grpc/internal/validated_method.h"
 #include "skerry/service/lifecycle/state.h"
 
 namespace skerry {
@@ -73,6 +74,10 @@ internal::Flags& Service::flags() { return state_->flags(); }
 void Service::stop() { state_->stop(); }
 
 int Service::run() {
+  for (const auto& entry : grpc_server().dispatcher()->methods()) {
+    if (Result<> known = grpc::internal::check_rules_of(*entry.definition->request->GetDescriptor()); !known)
+      state_->refuse(std::move(known).error());
+  }
   if (&internal::connect_service_bus != nullptr) internal::connect_service_bus(*this, *state_);
   return state_->run();
 }

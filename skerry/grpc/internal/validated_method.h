@@ -16,7 +16,10 @@ namespace skerry::grpc::internal {
 
 using RequestCheck = std::function<Result<>(const google::protobuf::Message&)>;
 
-/// Aborts if the generated type has a rule that cannot be checked.
+/// Fails, naming the field, if the generated type has a rule that cannot be checked.
+Result<> check_rules_of(const google::protobuf::Descriptor& type);
+
+/// For such a type, the check fails every request.
 RequestCheck request_check(const google::protobuf::Descriptor& type);
 
 template <class Q>
