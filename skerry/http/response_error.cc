@@ -88,7 +88,7 @@ Task<Response> error_for_status(Response response) {
   if (const auto host = response.headers.get(internal::kOutsideHeader)) {
     error = internal::as_outside_error(std::move(error), *host);
   }
-  error = internal::blame_for_overload(std::move(error));
+  error = internal::blame_for_answer(std::move(error));
   const std::optional<std::chrono::nanoseconds> pause = internal::wanted_pause(response.headers);
   co_return pause ? retry_after(*pause, std::move(error)) : std::move(error);
 }

@@ -59,6 +59,13 @@ const std::map<std::string, int> kShortList{
     // An event that is too large.
     {"kafka 10", 429},
     {"kafka 18", 429},
+    // Another service has refused what the request asks for.
+    {"service INVALID_ARGUMENT", 400},
+    {"service OUT_OF_RANGE", 400},
+    {"service PERMISSION_DENIED", 403},
+    {"service NOT_FOUND", 404},
+    {"service ALREADY_EXISTS", 409},
+    {"service FAILED_PRECONDITION", 409},
 };
 
 struct Case {
@@ -144,6 +151,15 @@ Task<> add_callees(Cases* cases) {
   }
   const Error shed = Error::resource_exhausted("secret").with_detail("reason", "OVERLOADED");
   cases->add("service", "overloaded", (co_await http::error_for_status(http::error_response(shed)).result()).error());
+  for (const Code code :
+       {Code::kInvalidArgument, Code::kOutOfRange, Code::kPermissionDenied, Code::kNotFound, Code::kAlreadyExists,
+        Code::kFailedPrecondition, Code::kUnauthenticated, Code::kResourceExhausted}) {
+    http::Response refusal = http::error_response(Error(code, "no"));
+    const Result<http::Response> answered = co_await http::error_for_status(std::move(refusal)).result();
+    cases->add("service", code_name(code), answered.error());
+  }
+  const Error denied = Error::permission_denied("secret").with_detail("reason", "CALLER_DENIED");
+  cases->add("service", "policy", (co_await http::error_for_status(http::error_response(denied)).result()).error());
   Bulkhead bulkhead({.running = 1, .waiting = 0});
   const auto nothing = []() -> Task<> { co_return; };
   cases->add("bulkhead", "full", (co_await bulkhead([&] { return bulkhead(nothing); }).result()).error());

@@ -113,7 +113,7 @@ Error with_origin(Error error, std::string_view target) {
     return http::internal::as_outside_error(std::move(error), target);
   // A handler's client did not choose the size of the messages between two services.
   if (!error.detail(http::kLimitDetail).empty()) return std::move(error).as_server_fault();
-  return http::internal::blame_for_overload(std::move(error));
+  return http::internal::blame_for_answer(std::move(error));
 }
 
 void write_span(http::Headers& headers, const telemetry::SpanContext& span, std::string_view target) {

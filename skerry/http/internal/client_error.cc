@@ -119,8 +119,12 @@ Task<Response> with_private_messages_shown(Task<Response> handled) {
 
 }  // namespace
 
-Error blame_for_overload(Error answered) {
-  if (answered.detail("reason") != kOverloadedReason) return answered;
+Error blame_for_answer(Error answered) {
+  const std::string_view reason = answered.detail("reason");
+  const bool is_about_caller = answered.code() == Code::kUnauthenticated ||
+                               answered.code() == Code::kResourceExhausted || reason == kOverloadedReason ||
+                               reason == kCallerDeniedReason;
+  if (!is_about_caller) return answered;
   return std::move(answered).as_server_fault();
 }
 

@@ -9,8 +9,12 @@
 
 namespace skerry::http::internal {
 
-/// For the error that another service has answered with. Its overload is this server's fault.
-Error blame_for_overload(Error answered);
+/// The reason of a refusal by the policies, which is about the calling service.
+inline constexpr std::string_view kCallerDeniedReason = "CALLER_DENIED";
+
+/// For the error that another service has answered with. It is this server's fault if it is about this server's
+/// credentials, its permission to call, or the amount of its calls.
+Error blame_for_answer(Error answered);
 
 /// Logs the error if the client will not see all of it, or if it points to a bug. Each worker writes at most ten such
 /// lines a second per level, after a burst of a hundred, and the next line counts those that were left out.

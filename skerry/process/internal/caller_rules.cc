@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/header_spelling.h"
 
 namespace skerry::internal {
@@ -67,7 +68,8 @@ Result<> check_caller(const std::vector<CallerRule>& rules, const net::TlsInfo* 
   const bool is_overridden = readings.methods.size() > 1 || readings.paths.size() > 1;
   return fail(Error::permission_denied("no policy allows {} to call {} {}{}; add one to `policies` in the project file",
                                        *caller, method, path,
-                                       is_overridden ? " with a header that overrides the method or the path" : ""));
+                                       is_overridden ? " with a header that overrides the method or the path" : "")
+                  .with_detail("reason", std::string(http::internal::kCallerDeniedReason)));
 }
 
 bool is_unlisted_caller(const net::TlsInfo* tls, const std::vector<std::string>& trusted) {

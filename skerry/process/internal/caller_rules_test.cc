@@ -22,6 +22,7 @@ TEST(CallerRules, allow_only_the_listed_callers) {
   ASSERT_FALSE(other);
   EXPECT_EQ(other.error().code(), Code::kPermissionDenied);
   EXPECT_TRUE(other.error().message().contains("service/order-v2 to call GET /x"));
+  EXPECT_EQ(other.error().detail("reason"), "CALLER_DENIED");
 }
 
 TEST(CallerRules, need_exactly_one_spiffe_id) {

@@ -4,6 +4,7 @@
 #include "skerry/base/encoding.h"
 #include "skerry/grpc/content_type.h"
 #include "skerry/grpc/status.h"
+#include "skerry/http/internal/client_error.h"
 #include "skerry/http/limit.h"
 #include "skerry/resilience/retry_after.h"
 
@@ -15,13 +16,13 @@ http::Response status_only_response(const Error& error) {
   response.headers.add_validated("content-type", "application/grpc");
   response.headers.add_validated("grpc-status", grpc::status_text(error.code()));
   (void)response.headers.set("grpc-message", grpc::encode_status_message(error.message()));
-  // Tells the caller that this is no exhausted quota or oversized message.
-  if (error.detail("reason") == "OVERLOADED")
+  // Tells the caller that this is no exhausted quota, oversized message or refusal by the method.
+  const std::string reason(error.detail("reason"));
+  if (reason == "OVERLOADED" || reason == http::internal::kCallerDeniedReason)
     response.headers.add_validated(
         "grpc-status-details-bin",
-        base64_encode(
-            grpc::encode_status_details(Error(error.code(), error.message()).with_detail("reason", "OVERLOADED")),
-            false));
+        base64_encode(grpc::encode_status_details(Error(error.code(), error.message()).with_detail("reason", reason)),
+                      false));
   if (const auto delay = retry_after(error))
     response.headers.add_validated("grpc-retry-pushback-ms", std::to_string(*delay / std::chrono::milliseconds(1)));
   return response;
