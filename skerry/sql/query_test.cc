@@ -214,7 +214,8 @@ TEST_F(QueryTest, exactly_one_gives_a_public_not_found_and_undoes_a_wider_write)
   with_pets([](Database& db) -> Task<> {
     const auto find = [](Executor& from) { return from.exactly_one<Pet>(Query("select * from pets where id = ?", 9)); };
     for (const bool inside : {false, true}) {
-      const Result<Pet> missing = co_await (inside ? db.transaction(find) : find(db)).result();
+      Task<Pet> finding = inside ? db.transaction(find) : find(db);
+      const Result<Pet> missing = co_await std::move(finding).result();
       EXPECT_EQ(missing.error(), Error::not_found("not found"));
       EXPECT_EQ(mark_of(missing.error()), "public");
     }
@@ -301,7 +302,11 @@ TEST_F(QueryTest, a_cancelled_stream_frees_its_connection) {
             co_await never.wait();
           });
         };
-        co_await (inside ? db.transaction(read) : read(db));
+        if (inside) {
+          co_await db.transaction(read);
+        } else {
+          co_await read(db);
+        }
       });
       co_await expect_error_with("CANCELLED", std::move(cancelled));
     }

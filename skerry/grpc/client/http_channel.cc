@@ -138,7 +138,8 @@ HttpChannel::HttpChannel(std::string target, ChannelOptions options)
       client_(make_http_client(options)) {}
 
 Task<ChannelInfo> HttpChannel::describe() {
-  co_return ChannelInfo{.target = target_, .calls = metrics_.calls(), .endpoints = co_await client_->endpoints()};
+  auto endpoints = co_await client_->endpoints();
+  co_return ChannelInfo{.target = target_, .calls = metrics_.calls(), .endpoints = std::move(endpoints)};
 }
 
 std::size_t HttpChannel::response_bytes_max(const CallAttempt& attempt) const {
@@ -252,7 +253,8 @@ Task<> HttpChannel::call_with_stream(ClientCall& call, CallAttempt& attempt, htt
     exchange.cancel();
     outcome = std::move(both);
   }
-  if (!*outcome) co_await (attempt.is_last ? not_repeatable(outcome->error()) : outcome->error());
+  if (!*outcome && attempt.is_last) co_await not_repeatable(outcome->error());
+  if (!*outcome) co_await outcome->error();
 }
 
 }  // namespace skerry::grpc

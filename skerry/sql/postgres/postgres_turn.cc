@@ -186,7 +186,8 @@ Task<> PostgresTurn::run_committing_program(const Call* call, StatementResult* r
   CachedStatement& cached = session_.statement(call->sql);
   session_.add(cached, call->arguments, result);
   const Result<> done = co_await exchange(&cached.text, call->timeout).result();
-  if (!done) co_await (is_conflict(done.error()) ? partly_committed(done.error()) : done.error());
+  if (!done && is_conflict(done.error())) co_await partly_committed(done.error());
+  if (!done) co_await done.error();
   if (!has_setting) co_return;
   const auto reset =
       co_await session_.run_simple("reset default_transaction_isolation", *options_.statement_timeout).result();
