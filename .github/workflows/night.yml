@@ -30,13 +30,13 @@ jobs:
     timeout-minutes: 360
     steps:
       - run: apt-get update && apt-get install --yes bzip2 ca-certificates git zstd
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The record of checks and the tests of upgrades name earlier commits.
           fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "$PWD"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

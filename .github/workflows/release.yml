@@ -17,7 +17,7 @@ jobs:
     timeout-minutes: 240
     steps:
       - run: apt-get update && apt-get install --yes bzip2 ca-certificates git zstd
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The record of checks and the tests of upgrades name earlier commits.
           fetch-depth: 0
@@ -25,12 +25,12 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - name: The tag names the version in skerry/base/version.h
         run: grep -F "\"${GITHUB_REF_NAME#v}\"" skerry/base/version.h
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: ./dev package
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages
           path: build/package
@@ -41,7 +41,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: packages
       - run: sha256sum --check SHA256SUMS
