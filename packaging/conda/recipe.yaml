@@ -1,4 +1,4 @@
-# The conda recipe, for rattler-build. See docs/learn/install.md.
+# The conda recipe, for rattler-build. See packaging/README.md.
 context:
   # "None" builds without optimisation, which is faster.
   build_type: ${{ env.get("SKERRY_BUILD_TYPE", default="Release") }}
@@ -17,7 +17,7 @@ build:
     - export NODE_EXTRA_CA_CERTS='${{ env.get("NODE_EXTRA_CA_CERTS", default="") }}'
     - (cd web && npm ci --no-audit --no-fund && npm run build)
     - >-
-      cmake -B build/conda -G Ninja -DCMAKE_BUILD_TYPE=${{ build_type }} -DCMAKE_CXX_COMPILER=clang++
+      cmake -B build/conda -G Ninja -DCMAKE_BUILD_TYPE=${{ build_type }} -DCMAKE_CXX_COMPILER=g++
       -DCMAKE_PREFIX_PATH="$PREFIX" -DCMAKE_INSTALL_PREFIX="$PREFIX" -DCMAKE_INSTALL_LIBDIR=lib
       -DCMAKE_INSTALL_RPATH="$PREFIX/lib" -DSKERRY_BUILD_TESTS=OFF -DSKERRY_BUILD_EXAMPLES=OFF -DSKERRY_UNITY_BUILD=ON
     - ninja -C build/conda -j "$CPU_COUNT" skerry_installable
@@ -25,8 +25,8 @@ build:
 
 requirements:
   build:
-    - clangxx 23.*
     - cmake >=4.4
+    - gxx 16.*
     - ninja
     - nodejs 26.*
     - pkg-config
@@ -49,7 +49,6 @@ requirements:
     - re2 2025.11.*
     - simdjson 4.6.*
     - snappy 1.2.*
-    - spdlog 1.17.*
     - yaml-cpp 0.8.*
     - zlib 1.3.*
     - zstd 1.5.*
@@ -68,12 +67,12 @@ requirements:
 
 tests:
   - requirements:
-      run: [clangxx 23.*, cmake, ninja, sysroot_linux-64 2.28.*]
+      run: [cmake >=4.4, gxx 16.*, ninja, sysroot_linux-64 2.28.*]
     files:
       source: [tests/install/consumer/]
     script:
       - skerry --version
-      - cmake -S tests/install/consumer -B build -G Ninja -DCMAKE_CXX_COMPILER=clang++
+      - cmake -S tests/install/consumer -B build -G Ninja -DCMAKE_CXX_COMPILER=g++
       - ninja -C build greeter_proto_contract
       - ninja -C build
       - build/consumer data.db

@@ -34,14 +34,13 @@ class PackageVersionTest(unittest.TestCase):
         (self.folder / "CMakeLists.txt").write_text(listing)
         return run("cmake", "-S", self.folder, "-B", self.folder / "output", "-GNinja", f"-Dskerry_DIR={self.package}")
 
-    def test_the_recipes_name_this_version(self) -> None:
+    def test_the_recipe_names_this_version(self) -> None:
         self.assertIn(f"  version: {VERSION}\n", (ROOT / "packaging/conda/recipe.yaml").read_text())
-        self.assertIn(f'"version": "{VERSION}"', (ROOT / "packaging/vcpkg/skerry/vcpkg.json").read_text())
 
     def test_it_accepts_earlier_versions_and_refuses_later_ones(self) -> None:
         for request, is_found in (("0.1", True), ("0.3.0", True), (f"{VERSION} EXACT", True), ("0.1...99", True),
                                   ("0.3.0 EXACT", False), ("0.1.0...<0.2", False), ("99", False)):
-            output = self.configure("cmake_minimum_required(VERSION 3.25)\nproject(demo NONE)\n"
+            output = self.configure("cmake_minimum_required(VERSION 4.4)\nproject(demo NONE)\n"
                                     f"find_package(skerry {request} CONFIG QUIET NO_DEFAULT_PATH)\n")
             self.assertEqual("found Skerry" in output, is_found, request)
 
