@@ -61,9 +61,10 @@ skerry_find(libfmt-dev fmt)
 skerry_find(libsimdjson-dev simdjson CONFIG)
 skerry_find(libssl-dev OpenSSL 3)
 # Only protobuf's own package file brings the Abseil that it needs from version 22 on, and Debian's 3.21 has none.
+# The installed package asks for the version that its generated code needs.
 set(skerry_projects_preference ${CMAKE_FIND_PACKAGE_PREFER_CONFIG})
 set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ON)
-skerry_find(libprotobuf-dev Protobuf)
+skerry_find(libprotobuf-dev Protobuf ${skerry_protobuf_version})
 set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ${skerry_projects_preference})
 skerry_find(zlib1g-dev ZLIB)
 skerry_find(libsqlite3-dev SQLite3)

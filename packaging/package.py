@@ -87,7 +87,8 @@ def stage_program(prefix: Path, build: Path, documents: dict[str, str]) -> None:
 def stage_libraries(prefix: Path, build: Path) -> None:
     run("cmake", "--install", build, "--prefix", prefix)
     (prefix / "bin/skerry").unlink()
-    run("objcopy", "--strip-debug", prefix / "bin/protoc-gen-skerry")
+    for program in (prefix / "bin").iterdir():
+        run("objcopy", "--strip-debug", program)
     (prefix / "share/doc/libskerry-dev").mkdir(parents=True)
     shutil.copy(ROOT / "LICENSE", prefix / "share/doc/libskerry-dev/copyright")
     (prefix / "share/doc/libskerry-dev/packages.txt").write_text("\n".join(service_packages()) + "\n", encoding="utf-8")

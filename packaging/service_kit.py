@@ -11,12 +11,22 @@ from commands import ROOT, run
 # The archives of these need shared libraries, or no service links them, or the package has a newer one.
 LEFT_OUT = {"librdkafka.a", "librdkafka++.a", "libprotobuf-lite.a", "libsqlite3.a"}
 # The packages that find_package() finds only by their package files.
-VERSION_FILE = re.compile(r"(boost|cli11|fmt|gtest|simdjson|spdlog|yaml-cpp)-?config-?version\.cmake")
+VERSION_FILE = re.compile(r"(boost|cli11|fmt|gtest|simdjson|yaml-cpp)-?config-?version\.cmake")
 
 
 def copy(source: Path, target: Path) -> None:
     target.parent.mkdir(parents=True, exist_ok=True)
     shutil.copy(source, target)
+
+
+def add_pkg_config(prefix: Path) -> None:
+    """The package's files for pkg-config, with the kit's libraries in place of the system's."""
+    (prefix / "kit/pkgconfig").mkdir()
+    for path in prefix.glob("lib/pkgconfig/*.pc"):
+        text = path.read_text(encoding="utf-8").replace("libdir=${pcfiledir}/..", "libdir=${pcfiledir}/../../lib")
+        text = re.sub(r"(?m)^Cflags:.*", r"\g<0> -isystem${prefix}/kit/include", text)
+        text = re.sub(r"(?m)^Libs:.*", r"\g<0> -L${prefix}/kit/lib -lskerry_old_glibc -lpthread -ldl -lrt", text)
+        (prefix / "kit/pkgconfig" / path.name).write_text(text, encoding="utf-8")
 
 
 def stage_kit(prefix: Path, build: Path, packages: list[str]) -> None:
@@ -34,8 +44,9 @@ def stage_kit(prefix: Path, build: Path, packages: list[str]) -> None:
                 (kit / f"packages/{match[1]}-config.cmake").write_text("# See ../dependencies.cmake.\n", "utf-8")
     shutil.copy(ROOT / "packaging/kit/gtest-config.cmake", kit / "packages")
     shutil.copy(build / "libskerry_old_glibc.a", kit / "lib")
+    add_pkg_config(prefix)
     (kit / "bin").mkdir()
     run("objcopy", "--strip-all", build / "bin/kit-protoc", kit / "bin/protoc")
-    for name in ("kit/dependencies.cmake", "kit/toolchain.txt", "toolchain/install.sh"):
+    for name in ("kit/compilers.sh", "kit/dependencies.cmake", "kit/toolchain.txt", "toolchain/install.sh"):
         shutil.copy(ROOT / "packaging" / name, kit)
     shutil.copy(ROOT / "packaging/kit/setup.sh", prefix / "bin/skerry-toolchain")

@@ -4,9 +4,9 @@
 list(APPEND SKERRY_STATIC_LIBRARIES ${CMAKE_CURRENT_LIST_DIR}/lib)
 # The project's own find_package() calls must not find other versions, such as those of a conda environment on PATH.
 list(PREPEND CMAKE_PREFIX_PATH ${CMAKE_CURRENT_LIST_DIR}/packages ${CMAKE_CURRENT_LIST_DIR})
-# They find the glibc that the compiler uses, and not the system's libraries, whose headers it does not see.
+# They find the glibc that the compiler uses before the system's, and none of the libraries of the toolchain's programs.
 list(PREPEND CMAKE_SYSTEM_PREFIX_PATH ${skerry_kit_toolchain}/x86_64-conda-linux-gnu/sysroot/usr)
-list(APPEND CMAKE_SYSTEM_IGNORE_PREFIX_PATH / /usr)
+list(APPEND CMAKE_IGNORE_PATH ${skerry_kit_toolchain}/lib)
 if(TARGET skerry_kit)
   return()
 endif()

@@ -8,7 +8,7 @@ prefix=$(realpath "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/..")
 
 if [[ $# -gt 0 ]]; then
   echo "usage: skerry-toolchain"
-  echo "Installs a compiler, CMake and Ninja for services from conda-forge into $prefix/toolchain. It needs no root."
+  echo "Installs GCC, clang, CMake and Ninja from conda-forge into $prefix/toolchain. It needs no root."
   [[ $1 == --help || $1 == -h ]] && exit 0
   exit 2
 fi
@@ -22,12 +22,8 @@ if [[ ! -s $prefix/kit/install.sh || ! -s $prefix/share/skerry/skerry_gdb.py ]];
   echo "toolchain: the kit in $prefix is incomplete; check the free space and unpack the archive again" >&2
   exit 1
 fi
-SKERRY_TOOLCHAIN_GB=2 "$prefix/kit/install.sh" "$prefix/toolchain" "$prefix/kit/toolchain.txt"
-# CMake and clang bring shared libraries for themselves, such as libcurl and another OpenSSL. No project may find them:
-# its service would run only where this folder is.
-for path in "$prefix"/toolchain/{include/*,lib/cmake,lib/pkgconfig}; do
-  [[ ${path##*/} == omp*.h ]] || rm -rf "$path"
-done
+SKERRY_TOOLCHAIN_GB=3 "$prefix/kit/install.sh" "$prefix/toolchain" "$prefix/kit/toolchain.txt"
+"$prefix/kit/compilers.sh" "$prefix/toolchain"
 quoted="'$prefix'"
 cat >"$prefix/activate.new" <<END
 # Source this file to build services with the kit in this folder.
@@ -35,6 +31,7 @@ test -f $quoted/toolchain/activate || echo "the kit has moved; run bin/skerry-to
 . $quoted/toolchain/activate
 export PATH=$quoted/bin:$quoted/kit/bin:"\$PATH"
 export CMAKE_PREFIX_PATH=$quoted:$quoted/kit:"\$CMAKE_PREFIX_PATH"
+export PKG_CONFIG_PATH=$quoted/kit/pkgconfig:"\$PKG_CONFIG_PATH"
 printenv CMAKE_GENERATOR >/dev/null || export CMAKE_GENERATOR=Ninja
 END
 mv "$prefix/activate.new" "$prefix/activate"

@@ -55,10 +55,11 @@ class ConfigureTest(unittest.TestCase):
     def test_an_old_compiler_is_refused_with_what_to_install(self) -> None:
         script = self.folder / "check.cmake"
         script.write_text(f"include({ROOT}/cmake/compiler_check.cmake)\nmessage(${{skerry_problem}}.)")
-        for name, version, is_refused in (("GNU", 15, True), ("GNU", 16, False), ("Clang", 18, True)):
+        for name, version, is_refused in (("GNU", 15, True), ("GNU", 16, False), ("Clang", 21, True),
+                                          ("Clang", 22, False)):
             compiler = (f"-DCMAKE_CXX_COMPILER_ID={name}", f"-DCMAKE_CXX_COMPILER_VERSION={version}")
             done = subprocess.run(["cmake", *compiler, "-P", script], capture_output=True, text=True, check=True)
-            self.assertEqual("apt-get install clang-19" in done.stderr, is_refused, done.stderr)
+            self.assertEqual("GCC 16 or clang 22" in done.stderr, is_refused, done.stderr)
 
     def test_an_old_cmake_is_refused_with_what_to_install(self) -> None:
         shutil.copytree(ROOT / "cmake", self.folder / "package")
@@ -66,24 +67,23 @@ class ConfigureTest(unittest.TestCase):
         script = self.folder / "old.cmake"
         template = ROOT / "platform/scaffold/templates/common/CMakeLists.txt.in"
         for file in (ROOT / "CMakeLists.txt", template, package):
-            script.write_text(f"set(CMAKE_VERSION 3.22.1)\ninclude({file})\n"
+            script.write_text(f"set(CMAKE_VERSION 4.3.2)\ninclude({file})\n"
                               'message("${skerry_NOT_FOUND_MESSAGE}")')
             done = subprocess.run(["cmake", "-P", script], capture_output=True, text=True, check=False)
-            self.assertIn("this is 3.22.1; pip install cmake", done.stderr, file)
+            self.assertIn("this is 4.3.2; pip install cmake", done.stderr, file)
 
     def test_a_static_package_refuses_the_headers_of_another_version(self) -> None:
         shutil.copytree(ROOT / "cmake", self.folder / "package")
         text = Path(BUILD, "package/skerryConfig.cmake").read_text().replace("if(FALSE", "if(TRUE")
         (self.folder / "package/skerryConfig.cmake").write_text(re.sub(r'"fmt [\d.]+', '"fmt 1.0', text))
         (self.folder / "CMakeLists.txt").write_text(
-            "cmake_minimum_required(VERSION 3.25)\nproject(user CXX)\nfind_package(skerry CONFIG REQUIRED)\n")
+            "cmake_minimum_required(VERSION 4.4)\nproject(user CXX)\nfind_package(skerry CONFIG REQUIRED)\n")
         output = self.configure(self.folder, f"-Dskerry_DIR={self.folder}/package", succeeds=False)
         self.assertRegex(output, "needs fmt 1.0, .* but CMake found fmt")
 
     def test_a_change_to_a_precompiled_header_renews_the_sum_that_ccache_reads(self) -> None:
-        if "clang" not in COMPILER or not shutil.which("ccache"):
-            self.skipTest("needs clang and ccache")
-        self.configure(ROOT, "-DSKERRY_UNITY_BUILD=ON", "-DSKERRY_BUILD_TESTS=OFF")
+        self.configure(ROOT, f"--toolchain={ROOT}/cmake/clang.cmake", "-DCMAKE_CXX_COMPILER=clang++-22",
+                       "-DSKERRY_UNITY_BUILD=ON", "-DSKERRY_BUILD_TESTS=OFF")
         header = ROOT / "skerry/base/error.h"
         sums = (self.build / "CMakeFiles/skerry_network_pch.dir/cmake_pch.hxx.pch.sum").read_text()
         self.assertIn(hashlib.sha256(header.read_bytes()).hexdigest(), sums)
@@ -94,7 +94,7 @@ class ConfigureTest(unittest.TestCase):
         shutil.copytree(ROOT / "cmake", self.folder / "package")
         shutil.copy(Path(BUILD, "package/skerryConfig.cmake"), self.folder / "package")
         (self.folder / "CMakeLists.txt").write_text(
-            "cmake_minimum_required(VERSION 3.25)\nproject(optional CXX)\nfind_package(skerry CONFIG)\n"
+            "cmake_minimum_required(VERSION 4.4)\nproject(optional CXX)\nfind_package(skerry CONFIG)\n"
             'message("found: ${skerry_FOUND}")\n')
         output = self.configure(self.folder, f"-Dskerry_DIR={self.folder}/package",
                                 "-DCMAKE_DISABLE_FIND_PACKAGE_fmt=ON", "-DCMAKE_DISABLE_FIND_PACKAGE_ZLIB=ON")

@@ -20,9 +20,9 @@ def clone_of_a_user():
         yield root
 
 
-def check_library(root: Root, compiler: str) -> None:
+def check_library(root: Root) -> None:
     """grpc_conformance_test links grpc++ and Abseil beside Skerry."""
-    root.run("bash", "-ec", f"{IN_CLONE}SKERRY_CXX={compiler} ./dev test --quick ^grpc_conformance_test;"
+    root.run("bash", "-ec", f"{IN_CLONE}./dev test --quick ^grpc_conformance_test;"
              "source build/toolchain/activate; ninja -C build/quick -j$(nproc) skerry/all;"
              "ctest --test-dir build/quick/skerry -j$(nproc) --output-on-failure --no-tests=error"
              " --exclude-regex '[.]postgres$'", user=USER)
@@ -40,8 +40,4 @@ class Conda(unittest.TestCase):
     def test_the_shop_runs_and_the_tests_of_the_library_pass(self) -> None:
         with clone_of_a_user() as root:
             self.check(root)
-            check_library(root, "clang++")
-
-    def test_gcc_passes_the_tests_of_the_library(self) -> None:
-        with clone_of_a_user() as root:
-            check_library(root, "g++")
+            check_library(root)

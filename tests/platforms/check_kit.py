@@ -4,6 +4,7 @@
 import shutil
 import unittest
 
+import programs
 import roots
 from programs import CONSUMER, assert_new_project_works, beyond_glibc
 from roots import ROOT
@@ -11,7 +12,8 @@ from roots import ROOT
 USER = "1000:1000"
 AT_HOME = "export HOME=/home/user; cd; "
 WITH_KIT = AT_HOME + "source kit/activate; "
-FINDS_LIBRARIES = """cmake_minimum_required(VERSION 3.25)
+LINKERS = ("CXX=g++ cmake -DCMAKE_LINKER_TYPE=MOLD", "CXX=clang++ cmake -DCMAKE_LINKER_TYPE=LLD")
+FINDS_LIBRARIES = """cmake_minimum_required(VERSION 4.4)
 project(finds CXX)
 if(TOO_EARLY)
   add_library(fmt::fmt INTERFACE IMPORTED)
@@ -19,23 +21,26 @@ if(TOO_EARLY)
 endif()
 find_package(skerry CONFIG REQUIRED)
 find_package(fmt 9 REQUIRED)
-foreach(name Boost CLI11 GTest OpenSSL Protobuf simdjson spdlog yaml-cpp)
+foreach(name Boost CLI11 GTest OpenSSL Protobuf simdjson yaml-cpp of_the_system)
   find_package(${name} REQUIRED)
 endforeach()
 find_library(MATH m REQUIRED)
+find_library(UV uv)
+if(UV OR NOT MATH MATCHES "/toolchain/")
+  message(FATAL_ERROR "found ${UV} and ${MATH}")
+endif()
 find_program(TAR tar REQUIRED)
-foreach(name BZip2 CURL c-ares of_the_system)
+foreach(name BZip2 CURL c-ares)
   find_package(${name} QUIET)
   if(${name}_FOUND)
-    message(FATAL_ERROR "${name} is not of the kit")
+    message(FATAL_ERROR "${name} is of the toolchain's programs")
   endif()
 endforeach()
 """
-USES_TOOLS = """cmake_minimum_required(VERSION 3.30)
+USES_TOOLS = """cmake_minimum_required(VERSION 4.4)
 project(tools CXX)
 find_package(skerry CONFIG REQUIRED)
 set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ON)
-set(CMAKE_LINKER_TYPE LLD)
 file(WRITE faulty.cc "int faulty() { int* p = new int; delete p; return *p; }")
 file(WRITE main.cc "int faulty(); int main() { return faulty(); }")
 add_library(faulty STATIC faulty.cc)
@@ -45,10 +50,10 @@ target_link_libraries(main faulty skerry::base)
 
 
 class Kit(unittest.TestCase):
-    def check_module_scanning_lto_and_sanitizer_reports(self, root: roots.Root) -> None:
+    def check_module_scanning_lto_and_sanitizer_reports(self, root: roots.Root, cmake: str) -> None:
         (root.path / "tmp/tools.cmake").write_text(USES_TOOLS, encoding="utf-8")
-        root.run("bash", "-ec", WITH_KIT + "mkdir tools; cd tools; cp /tmp/tools.cmake CMakeLists.txt;"
-                 "CXXFLAGS='-g -fsanitize=address' cmake -B build; ninja -C build -j1", user=USER)
+        root.run("bash", "-ec", WITH_KIT + "rm -rf tools; mkdir tools; cd tools; cp /tmp/tools.cmake CMakeLists.txt;"
+                 f"CXXFLAGS='-g -fsanitize=address' {cmake} -B build; ninja -C build -j1", user=USER)
         report = root.run("bash", "-ec", WITH_KIT + "! tools/build/main 2>&1", user=USER)
         self.assertRegex(report, r"in faulty\(\) \S*faulty.cc:1")
 
@@ -59,11 +64,21 @@ class Kit(unittest.TestCase):
         (project / "CMakeLists.txt").write_text(FINDS_LIBRARIES, encoding="utf-8")
         (project / "GTestConfig.cmake").write_text("message(FATAL_ERROR foreign)", encoding="utf-8")
         root.run("install", "-D", "/dev/null", "/usr/lib/cmake/of_the_system/of_the_system-config.cmake")
-        script = AT_HOME + ("ln -sfn kit link; PATH=/tmp/finds:~/link/bin:~/link/toolchain/bin:$PATH CXX=clang++ "
+        script = AT_HOME + ("ln -sfn kit link; PATH=/tmp/finds:~/link/bin:~/link/toolchain/bin:$PATH CXX=g++ "
                             "cmake -G Ninja -S /tmp/finds -B finds")
         root.run("bash", "-ec", script, user=USER)
         with self.assertRaisesRegex(AssertionError, r"call find_package\(skerry\) first"):
             root.run("bash", "-ec", script + " -DTOO_EARLY=ON", user=USER)
+
+    def check_shared_libraries(self, root: roots.Root) -> None:
+        shutil.copytree(ROOT / "tests/install/shared_library", root.path / "tmp/shared_library")
+        for cmake in LINKERS:
+            root.run("bash", "-ec", WITH_KIT + f"rm -rf shared; {cmake} -S /tmp/shared_library -B shared;"
+                     "ninja -C shared; ctest --test-dir shared --no-tests=error", user=USER)
+        root.install("libxapian-dev", "make", "pkg-config")
+        for compiler, build in (("g++", programs.WITH_CMAKE), ("clang++", programs.WITH_CMAKE),
+                                ("g++", programs.WITH_MAKE)):
+            programs.assert_catches_xapians_exception(root, f"{WITH_KIT}export CXX={compiler};", build, user=USER)
 
     def test_a_new_service_answers_through_the_gateway_and_runs_on_glibc_2_28(self) -> None:
         with roots.with_micromamba("trixie") as root:
@@ -75,7 +90,9 @@ class Kit(unittest.TestCase):
                      "kit/bin/skerry-toolchain", user=USER)
             assert_new_project_works(root, WITH_KIT, user=USER)
             self.check_that_projects_find_the_libraries_of_the_kit(root)
-            self.check_module_scanning_lto_and_sanitizer_reports(root)
+            for cmake in LINKERS:
+                self.check_module_scanning_lto_and_sanitizer_reports(root, cmake)
+            self.check_shared_libraries(root)
 
             # This project has a .proto file and a database, and uses the default linker.
             shutil.copytree(CONSUMER, root.path / "tmp/consumer")

@@ -8,6 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import programs
 import roots
 from programs import CONSUMER, assert_greets, assert_new_project_works, beyond_glibc, empty_project, platform, request
 from roots import ROOT, Root, run
@@ -25,6 +26,13 @@ def files_of(root: Root) -> set[Path]:
     return set((root.path / "usr").rglob("*"))
 
 
+def install_development_package(root: Root) -> None:
+    run("cp", *PACKAGES.glob("*.deb"), root.path / "tmp")
+    root.install(*(f"/tmp/{deb.name}" for deb in PACKAGES.glob("*.deb")))
+    root.add_cmake()
+    root.add_gcc()
+
+
 class Packages(unittest.TestCase):
     def test_the_checksums_cover_every_file(self) -> None:
         checked = {line.split(":")[0] for line in run("sha256sum", "--check", "SHA256SUMS", cwd=PACKAGES).splitlines()}
@@ -32,7 +40,8 @@ class Packages(unittest.TestCase):
 
     def test_the_sbom_gives_each_component_a_version_and_a_licence(self) -> None:
         components = {entry["name"]: entry for entry in json.loads(package("*.spdx.json").read_text())["packages"]}
-        self.assertEqual(components["librdkafka"]["versionInfo"], "2.8.0")
+        self.assertEqual(components["librdkafka"]["versionInfo"], "2.14.2")
+        self.assertEqual(components["postgresql-18"]["versionInfo"], "18.6")
         self.assertEqual([name for name, entry in components.items() if entry["licenseDeclared"] == "NOASSERTION"], [])
 
     def test_the_program_installs_upgrades_with_its_data_and_leaves_nothing_behind(self) -> None:
@@ -58,7 +67,7 @@ class Packages(unittest.TestCase):
             shutil.copy(package("*.tar.gz"), root.path / "tmp/skerry.tar.gz")
             root.run("sh", "-ec", "mkdir /tmp/own; tar xf /tmp/skerry.tar.gz -C /tmp/own --strip-components=1",
                      user="1000:1000")
-            self.assertIn("clang-19", root.run("cat", "/tmp/own/share/doc/libskerry-dev/packages.txt").split())
+            self.assertIn("libfmt-dev", root.run("cat", "/tmp/own/share/doc/libskerry-dev/packages.txt").split())
             with platform(root, "/tmp/own/bin/skerry", empty_project(root), user="1000:1000") as endpoints:
                 self.assertIn(b"/assets/", request(endpoints["dashboard"], "GET", "/").body)
 
@@ -85,16 +94,28 @@ class Packages(unittest.TestCase):
             with platform(root, process["args"][0], empty_project(root), user=user) as endpoints:
                 self.assertIn(b"/assets/", request(endpoints["dashboard"], "GET", "/").body)
 
-    def test_the_development_package_brings_all_that_builds_a_single_file_service(self) -> None:
+    def test_the_development_package_builds_a_single_file_service(self) -> None:
         with roots.bare("bookworm") as root:
-            run("cp", "-r", *PACKAGES.glob("*.deb"), CONSUMER, root.path / "tmp")
-            root.install(*(f"/tmp/{deb.name}" for deb in PACKAGES.glob("*.deb")))
-            root.run("sh", "-ec", "cd /tmp/consumer; cmake -B build -G Ninja -DCMAKE_CXX_COMPILER=clang++-19;"
+            install_development_package(root)
+            run("cp", "-r", CONSUMER, root.path / "tmp")
+            root.run("sh", "-ec", "cd /tmp/consumer; CXX=g++ cmake -B build -G Ninja;"
                      "ninja -C build greeter_proto_contract; ninja -C build")
             self.assertIn("--listen", root.run("/tmp/consumer/build/greeter", "--help"))
             assert_greets(root.path / "usr/bin/skerry", root.path / "tmp/consumer/build/greeter")
             for program in ("greeter", "consumer"):
                 self.assertEqual(beyond_glibc(root.path / "tmp/consumer/build" / program, (2, 36)), [])
-            assert_new_project_works(root, "cd /tmp;")
+            root.install("clang-22")
+            assert_new_project_works(root, "export CXX=g++; cd /tmp;")
             root.run("dpkg", "--remove", "libskerry-dev", "skerry")
             self.assertEqual([path for path in files_of(root) if "skerry" in path.name], [])
+
+    def test_a_service_of_the_development_package_catches_xapians_exception(self) -> None:
+        with roots.bare("bookworm") as root:
+            install_development_package(root)
+            root.install("clang-22", "libxapian-dev", "make", "meson")
+            with self.assertRaisesRegex(AssertionError, r"uses\s+libstdc\+\+\s+12"):
+                programs.assert_catches_xapians_exception(root, "export CXX=clang++-22;", programs.WITH_CMAKE)
+            for build in (programs.WITH_CMAKE, programs.WITH_MAKE, programs.WITH_MESON):
+                programs.assert_catches_xapians_exception(root, "export CXX=g++;", build)
+            clang = "export CMAKE_TOOLCHAIN_FILE=/usr/lib/cmake/skerry/clang.cmake;"
+            programs.assert_catches_xapians_exception(root, clang, programs.WITH_CMAKE)

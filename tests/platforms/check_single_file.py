@@ -19,6 +19,7 @@ class SingleFile(unittest.TestCase):
         self.assertLessEqual({"skerry", "hello", "shop-order"}, {path.name for path in programs})
         for program in programs:
             self.assertEqual(beyond_glibc(program), [], program)
+            self.assertNotRegex(run("readelf", "--dynamic", program), "RPATH|RUNPATH", program)
 
     def test_the_check_notices_other_libraries(self) -> None:
         self.assertIn("libstdc++.so.6", beyond_glibc(ROOT / "/usr/bin/cmake"))
@@ -45,7 +46,7 @@ class SingleFile(unittest.TestCase):
         with roots.old_glibc() as root:
             run("cp", "-r", PROGRAMS / "skerry", *PROGRAMS.glob("shop-*"), ROOT / "examples/shop/skerry.yaml",
                 root.path / "opt")
-            run("clang++-19", "-std=c++23", "-static", ROOT / "tests/support/old_kernel.cc", "-o", root.path / "old")
+            run("g++", "-std=c++23", "-static", ROOT / "tests/support/old_kernel.cc", "-o", root.path / "old")
             with serving(root, "/old", "ENOSYS", "/opt/skerry", "dev", "/opt/skerry.yaml", *DEV_OPTIONS):
                 order = {"user_id": "u1", "items": [{"sku": "SKU-0001", "quantity": 1}]}
                 answer = request(endpoints_of(root)["gateway"], "POST", "/api/orders", order)

@@ -27,7 +27,7 @@ class Subproject(unittest.TestCase):
                 outside_project.write(source, way)
                 if way.startswith("add_subdirectory"):
                     run("git", "clone", ROOT, f"{fetched}-src")
-                run("cmake", "-S", source, "-B", build, "-G", "Ninja", "-DCMAKE_CXX_COMPILER=clang++-19")
+                run("cmake", "-S", source, "-B", build, "-G", "Ninja", "-DCMAKE_CXX_COMPILER=g++")
                 run("ninja", "-C", build, "-j2", "greeter_proto_contract")
                 run("ninja", "-C", build, "-j2")
                 assert_greets(PROGRAMS / "skerry", build / "greeter")

@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import re
+import shutil
 import signal
 import sys
 import tempfile
@@ -14,12 +15,17 @@ from pathlib import Path
 from roots import ROOT, Root, run
 
 sys.path.append(str(ROOT / "tests/e2e"))
+sys.path.append(str(ROOT / "tests/install"))
+import search_service  # noqa: E402
 from running import LIMIT_SECONDS, Process, request  # noqa: E402, F401
 
 CONSUMER = ROOT / "tests/install/consumer"
 DEV_OPTIONS = ("--ports=auto", "--data=/tmp/data")
 GLIBC_LIBRARIES = re.compile(r"lib(c|m|dl|pthread|rt)\.so\.\d|ld-linux-[\w-]+\.so\.\d")
 OLDEST_GLIBC = (2, 28)
+WITH_CMAKE = "cmake -G Ninja -B build; ninja -C build -j$(nproc)"
+WITH_MAKE = "make; mkdir build; mv search build"
+WITH_MESON = "meson setup build; ninja -C build"
 
 
 def beyond_glibc(program: Path, oldest: tuple[int, int] = OLDEST_GLIBC) -> list[str]:
@@ -75,6 +81,13 @@ def assert_new_project_works(root: Root, shell: str, options: str = "", preset: 
                  user=user, limit=600):
         answer = request(endpoints_of(root)["gateway"], "GET", "/hello/world")
         assert answer.json == {"text": "Hello, world!"}, answer.body
+
+
+def assert_catches_xapians_exception(root: Root, shell: str, build: str, user: str = "0:0") -> None:
+    """`build` follows `shell`, runs in a new copy of tests/install/search, and makes build/search."""
+    shutil.copytree(search_service.PROJECT, root.path / "opt/search", dirs_exist_ok=True)
+    root.run("bash", "-ec", f"{shell} rm -rf /tmp/search; cp -r /opt/search /tmp; cd /tmp/search; {build}", user=user)
+    search_service.assert_answers(root.command("/tmp/search/build/search", user=user), "/tmp/search/data")
 
 
 def assert_greets(skerry: Path, greeter: Path) -> None:

@@ -42,17 +42,13 @@ class Root:
         self.run("apt-get", "update")
         self.run("apt-get", "install", "--yes", "--no-install-recommends", *packages)
 
-    def share_tool(self, package: str) -> Path:
-        """Shares a package of conda-forge, which the machine keeps between runs, and returns its folder."""
-        folder = ROOT / "build/tools" / package.partition("=")[0]
-        with tempfile.NamedTemporaryFile("w", buffering=1) as wanted:
-            print(package, file=wanted)
-            run(ROOT / "packaging/toolchain/install.sh", folder, wanted.name)
+    def share_tool(self, *packages: str) -> Path:
+        folder = tool(*packages)
         self.shared[folder] = str(folder)
         return folder
 
     def add_cmake(self) -> None:
-        """Debian's CMake is too old for Skerry's own build."""
+        """Debian's CMake is too old for Skerry."""
         folder = self.share_tool("cmake=4.4")
         self.run("ln", "-sf", folder / "bin/cmake", folder / "bin/ctest", "/usr/local/bin")
 
@@ -61,14 +57,22 @@ class Root:
         self.run("ln", "-sf", self.share_tool("python=3.14") / "bin/python3", "/usr/local/bin")
 
     def add_gcc(self) -> None:
-        """Adds g++-16, which Debian lacks, for use with Debian's libraries."""
+        """Makes g++ version 16, which Debian lacks, for use with Debian's libraries."""
         folder = self.share_tool("gxx_impl_linux-64=16")
         libraries = "/usr/lib/x86_64-linux-gnu"
-        program = self.path / "usr/local/bin/g++-16"
+        program = self.path / "usr/local/bin/g++"
         program.write_text(f"#!/bin/sh\nexec {folder}/bin/x86_64-conda-linux-gnu-g++ --sysroot=/ -B{libraries} "
-                           "-idirafter /usr/include/x86_64-linux-gnu "
-                           f'-Wl,-rpath,{folder}/lib,-rpath-link,{libraries} "$@"\n')
+                           f'-idirafter /usr/include/x86_64-linux-gnu -Wl,-rpath-link,{libraries} "$@"\n')
         program.chmod(0o755)
+
+
+def tool(*packages: str) -> Path:
+    """The folder of packages of conda-forge, which the machine keeps between runs."""
+    folder = ROOT / "build/tools" / packages[0].partition("=")[0]
+    with tempfile.NamedTemporaryFile("w", buffering=1) as wanted:
+        print(*packages, sep="\n", file=wanted)
+        run(ROOT / "packaging/toolchain/install.sh", folder, wanted.name)
+    return folder
 
 
 def cached(name: str, suite: str) -> Root:
@@ -86,6 +90,9 @@ def cached(name: str, suite: str) -> Root:
     # So that apt reaches the same servers as on the machine.
     for file in ("etc/hosts", "etc/resolv.conf"):
         shutil.copy(f"/{file}", path / file)
+    # Debian 12 has clang 22 only there.
+    security = next(url for url, codename in debian_repositories() if codename.endswith("-security"))
+    (path / "etc/apt/sources.list.d/security.list").write_text(f"deb {security} {suite}-security main\n")
     return Root(path.resolve())
 
 

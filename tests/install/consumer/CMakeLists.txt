@@ -1,6 +1,6 @@
 # A project outside of Skerry's tree, which uses what was installed: a library on its own, and a whole service with a
 # contract of its own.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
 
 find_package(skerry 0.1 CONFIG REQUIRED)
