@@ -33,9 +33,11 @@ void inherit_cause(DeathCertificate& death, const DeathCertificate& earlier) {
   death.key_held = key_held;
 }
 
+using IsWantedLetter = std::function<bool(const DeadLetter&)>;
+
 /// Which letters a reader returns, and how many bytes of their values it still has room for.
 struct LetterChoice {
-  std::function<bool(const DeadLetter&)> filter = nullptr;
+  IsWantedLetter filter = nullptr;
   std::size_t room_bytes = std::numeric_limits<std::size_t>::max();
 
   /// Returns whether the letter is wanted. Drops the value of one that is not, or that does not fit.
@@ -316,7 +318,7 @@ Task<std::vector<DeadLetterQueue>> DeadLetters::queues() {
 }
 
 Task<std::vector<DeadLetter>> DeadLetters::list(std::string topic, std::string group, std::size_t limit,
-                                                std::function<bool(const DeadLetter&)> filter) {
+                                                IsWantedLetter filter) {
   LetterChoice choice{.filter = std::move(filter), .room_bytes = kMaxListedDeadLetterBytes};
   auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group), std::move(choice));
   if (letters.size() > limit) letters.resize(limit);
