@@ -21,7 +21,7 @@ skerry_library(grpc
 skerry_header_samples(grpc SRC header_samples.cc)
 add_subdirectory(testing)
 if(SKERRY_BUILD_TESTS)
-  skerry_test(grpc_validate_test SRCS validate_test.cc DEPS grpc_signup_proto skerry::testing)
+  skerry_test(grpc_validate_test SRCS validate_test.cc DEPS grpc_signup_proto)
 endif()
 
 # The standard services that every server offers, and their clients; the messages are in proto/grpc.

@@ -21,7 +21,6 @@
 #include "skerry/http/client.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/server.h"
-#include "skerry/service/service.h"
 
 namespace skerry::grpc {
 namespace {
@@ -124,16 +123,6 @@ TEST(GrpcValidate, rules_that_cannot_be_checked_are_refused) {
   EXPECT_TRUE(TypeFromText("string", "string {pattern: '('}").problem("").starts_with("M.x: the pattern"));
   EXPECT_TRUE(TypeFromText("repeated E", "repeated {items {cel_expression: 'true'}}").problem("").contains("'cel_"));
   EXPECT_TRUE(TypeFromText("option (buf.validate.message).cel = {};").problem("").starts_with("M: the rule 'cel'"));
-}
-
-TEST(GrpcValidate, a_service_with_a_rule_that_cannot_be_checked_does_not_start) {
-  std::string program = "test";
-  char* arguments[] = {program.data(), nullptr};
-  skerry::Service app("test", 1, arguments);
-  app.serve(std::make_shared<signup::CelService>());
-  ::testing::internal::CaptureStderr();
-  EXPECT_EQ(app.run(), 2);
-  EXPECT_TRUE(::testing::internal::GetCapturedStderr().contains("cannot start: signup.Pairs.count: the rule 'cel'"));
 }
 
 TEST(GrpcValidate, every_invalid_field_is_listed_with_its_path) {

@@ -12,6 +12,8 @@
 #include <csignal>
 #include <cstdlib>
 
+#include "signup.skerry.h"
+
 #include "skerry/async/sleep.h"
 #include "skerry/auth/guard.h"
 #include "skerry/base/unique_fd.h"
@@ -188,6 +190,15 @@ TEST(Service, that_refuses_to_start_reports_the_first_reason_and_runs_no_hook) {
   ::testing::internal::CaptureStderr();
   EXPECT_EQ(app.run(), 2);
   EXPECT_EQ(::testing::internal::GetCapturedStderr(), "test: cannot start: set SECRET\n");
+}
+
+TEST(Service, with_a_validation_rule_that_cannot_be_checked_does_not_start) {
+  Arguments arguments;
+  Service app("test", arguments.count(), arguments.values());
+  app.serve(std::make_shared<signup::CelService>());
+  ::testing::internal::CaptureStderr();
+  EXPECT_EQ(app.run(), 2);
+  EXPECT_TRUE(::testing::internal::GetCapturedStderr().contains("cannot start: signup.Pairs.count: the rule 'cel'"));
 }
 
 TEST(Service, that_refuses_to_start_still_has_its_help) {
