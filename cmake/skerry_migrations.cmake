@@ -5,6 +5,9 @@
 #
 #   skerry_add_migrations(todo FILES migrations/0001_users.sql migrations/0002_add_email.sql)
 #
+# Each target gets its own set, also when one test links several services, as long as a source file of that target
+# includes the header and makes the call.
+#
 # FILES  in any order; absolute, or relative to the current source directory
 # NAME   "migrations" unless given; a source file that needs two sets needs different names for them
 

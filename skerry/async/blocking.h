@@ -60,7 +60,8 @@ class BlockingCall final : public BlockingJob {
 
 /// Call this at the start of a function that blocks its thread. In debug and sanitizer builds of the library, it aborts
 /// with a report that names `call` if it is called from a task. Debug builds check sleep, system and getaddrinfo
-/// automatically.
+/// automatically. They check usleep and nanosleep too. An installed Skerry is optimised and makes none of these checks,
+/// even for a service that is a debug build. The watchdog then reports the stall.
 void check_may_block(const char* call);
 
 /// Calls f on a pool thread and returns its value. An error in a returned Result is propagated, and an exception is

@@ -60,8 +60,11 @@ struct RuntimeOptions {
   /// A task that holds its worker for longer than this, delaying the other tasks there, is counted and reported with
   /// its stack. 0 disables the check, which saves a thread. Services use kStallThreshold. The check interrupts the
   /// worker with SIGURG, which ends a poll() or usleep() early. Time without a processor is no stall; it is reported
-  /// without a stack, from a second on and at most once a minute. Without /proc, all elapsed time counts.
+  /// without a stack, from a second on and at most once a minute. Without /proc, all elapsed time counts. A task in a
+  /// call that a signal cannot interrupt, such as fsync, is reported with its stack when the call returns.
   std::chrono::milliseconds stall_threshold{0};
+  /// A process that listens on a socket can always be woken, so it never reports a deadlock. Its /debug/tasks shows
+  /// which tasks wait for each other.
   OnDeadlock on_deadlock = OnDeadlock::kReportInDebug;
   /// Receives human-readable reports of stalls, deadlocks and errors in detached tasks. May be called on any thread. If
   /// unset, reports go to standard error.
@@ -76,7 +79,9 @@ struct RuntimeOptions {
   /// compute for long on them (docs/build/existing-code.md): the requests of a route or gRPC method that holds
   /// its worker for more than 0.2 ms at a time, on average. The first 10 ms of a route's work, or its whole first
   /// request, still run on an ordinary worker, and a request stays on the worker where it began. The wait for a spare
-  /// worker counts for deadlines and for load shedding. A stream takes turns with other requests at each message.
+  /// worker counts for deadlines and for load shedding. A stream takes turns with other requests at each message. A
+  /// handler that has awaited something slow may have to wait for another's computation before it continues. If it
+  /// holds a transaction meanwhile, compute on a pool instead.
   bool spare_workers = false;
   /// With a control worker, a Service fails its probes while a task has held a worker for this long, or all spare
   /// workers are held. It then gets no calls, but keeps its locks until it is killed. 0 disables that.

@@ -18,6 +18,9 @@
 //
 // Take parameters by value: a stored task outlives the temporaries that its reference parameters are bound to. The
 // CMake function skerry_check_lifetimes(TARGET) makes clang report that mistake (docs/build/coroutine-mistakes.md).
+//
+// If the compiler says that a promise has no member named 'return_value', a Task<> has tried to co_return an error. No
+// compiler notices a task that is stored in a variable and never awaited.
 #pragma once
 
 #include <coroutine>

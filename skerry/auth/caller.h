@@ -7,6 +7,8 @@
 //
 //   routes.use(guard.identify());
 //   routes.get("/me", [](auth::Caller user) -> Task<http::Response> { co_return http::text(user.subject()); });
+//
+// The caller is verified before the request's body is parsed.
 #pragma once
 
 #include <optional>

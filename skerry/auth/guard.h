@@ -23,7 +23,8 @@ namespace internal {
 class GuardedRequest;
 }
 
-/// Thread-safe. Copies share the authenticator and its cache.
+/// Thread-safe. Copies share the authenticator and its cache. Its middleware and its interceptor keep a copy, so the
+/// guard may be a local variable.
 class Guard {
  public:
   explicit Guard(std::shared_ptr<Authenticator> authenticator, Policy policy = {})

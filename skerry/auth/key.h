@@ -23,7 +23,9 @@ inline constexpr std::size_t kMaxJwksKeys = 100;
 /// bits, and a secret needs at least as many bits as its algorithm's name says.
 class Key {
  public:
-  /// Creates a private key or a secret. RSA can take a second, so call it through blocking().
+  /// Creates a private key or a secret. RSA can take a second, so call it through blocking(). The key is lost when the
+  /// process ends. For a key that lasts, pass from_pem() what `openssl genpkey -algorithm EC -pkeyopt
+  /// ec_paramgen_curve:P-256` writes.
   static Result<Key> generate(std::string_view algorithm = "ES256");
   /// Reads a public key or an unencrypted private key. A non-empty `algorithm` restricts the key to it.
   static Result<Key> from_pem(std::string_view pem, std::string_view algorithm = {});

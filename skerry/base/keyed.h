@@ -35,7 +35,7 @@ constexpr auto keyed_field(T Struct::* member, std::string_view key) {
 }  // namespace internal
 
 /// The key is required unless T is an optional or a Patch. `kAddRules` takes the result of field() and returns it with
-/// the value's rules.
+/// the value's rules. OpenAPI names Keyed<"user", Login> "UserBodyLogin".
 template <internal::KeyLiteral kKey, class T, auto kAddRules = std::identity{}>
 struct Keyed {
   T value = {};

@@ -92,9 +92,11 @@ class FieldRules {
   constexpr FieldRules length(std::size_t min, std::size_t max) { return min_length(min).max_length(max); }
   constexpr FieldRules min_length(std::size_t min) { return set(text().min_length, min); }
   constexpr FieldRules max_length(std::size_t max) { return set(text().max_length, max); }
-  /// The whole string matches this RE2 expression. If the expression is invalid, reading fails with INTERNAL.
+  /// The whole string matches this RE2 expression. If the expression is invalid, reading fails with INTERNAL. RE2's \s
+  /// matches only ASCII white space.
   constexpr FieldRules pattern(std::string_view expression) { return set(text().pattern, expression); }
-  /// The string does not contain U+0000, which PostgreSQL cannot store.
+  /// The string does not contain U+0000, which PostgreSQL cannot store. Without this rule, the client's 400 comes from
+  /// the database and names no field.
   constexpr FieldRules without_nul() { return set(text().refuses_nul_character, true); }
   /// An address that a browser's e-mail field accepts, of at most 254 characters.
   constexpr FieldRules email() { return set(text().format, "email"); }
@@ -149,7 +151,8 @@ class FieldRules {
     return *this;
   }
 
-  /// The member's key in JSON and its name as a parameter.
+  /// The member's key in JSON and its name as a parameter. Errors, kRequiredFields and kSecretFields use it too.
+  /// Columns and environment variables keep the member's name.
   constexpr FieldRules key(std::string_view name) { return set(whole().key, name); }
   /// An empty optional is written as null.
   constexpr FieldRules write_null() { return set(whole().writes_null, true); }

@@ -44,7 +44,9 @@ class Cache {
 
   /// Returns the cached value, or else the result of `load`, which returns a Task<T>. Concurrent calls for a key share
   /// one load. `load` runs within this call, so it may capture by reference; it must not get the same key. Of its
-  /// errors, only NOT_FOUND is cached. A failure of Redis does not fail the call.
+  /// errors, only NOT_FOUND is cached. A failure of Redis does not fail the call. With Redis, the instances share a
+  /// load too. If the task that runs it is cancelled, another caller takes over. The label `result` of
+  /// cache_requests_total is memory_hit, redis_hit, coalesced (for a shared load) or miss.
   template <class Load>
   Task<T> get(Key key, Load load) const {
     static_assert(std::same_as<std::invoke_result_t<Load&>, Task<T>>, "Cache<T>::get: `load` must return Task<T>");
@@ -54,6 +56,7 @@ class Cache {
 
   /// Removes the entry everywhere, and keeps loads in progress from storing theirs. Call it after the change has been
   /// committed. It completes even if the caller is cancelled, and fails if Redis may still hold the old value.
+  /// Afterwards, this instance never returns the old value to a new call.
   Task<> invalidate(Key key) const { return cache_->invalidate(std::move(key.text)); }
 
   /// Removes all entries. On Redis, this scans the whole database.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // How a cache stores its values on Redis. A codec of your own needs the same two functions.
+//
+// An entry that cannot be decoded is removed, and loaded again.
 #pragma once
 
 #include <concepts>

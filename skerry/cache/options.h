@@ -23,7 +23,8 @@ struct Options {
   /// that is the server's fault is not kept.
   std::chrono::milliseconds negative_ttl = std::chrono::seconds(5);
   /// How long after its expiry a value may still be returned if the source fails. That is for UNAVAILABLE,
-  /// DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, ABORTED, INTERNAL and UNKNOWN, and never for an invalidated value.
+  /// DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, ABORTED, INTERNAL and UNKNOWN, and never for an invalidated value. Give the
+  /// load a timeout or a circuit breaker, so that it fails before the caller's deadline.
   std::chrono::milliseconds stale_if_error{0};
   /// Each lifetime is shortened by a random fraction up to this one, so that entries do not expire together.
   double jitter = 0.1;
@@ -43,7 +44,8 @@ struct Options {
   std::size_t max_value_bytes = 1024 * 1024;
   /// Limits the entries in this process by size as well. An entry counts as its key, its encoded value and 256 bytes.
   /// Zero means that only `max_entries` applies. A limit of 32 MiB or more may be split into parts of at least 16 MiB.
-  /// An entry that exceeds its part is returned but not kept.
+  /// An entry that exceeds its part is returned but not kept. The type needs a codec for this, and its real memory can
+  /// differ from its encoding.
   std::size_t max_memory_bytes = 0;
 };
 

@@ -109,7 +109,9 @@ class Batcher {
   std::shared_ptr<internal::PoolLane> lane_;
 };
 
-/// A thread-safe handle: copies share the threads, which end with the last copy, batcher and call.
+/// A thread-safe handle: copies share the threads, which end with the last copy, batcher and call. Pools share no
+/// threads with each other, or with blocking() and SQLite. Each call has the span "pool NAME", with a child for its
+/// wait.
 class ComputePool {
  public:
   /// `name` appears in errors, spans, metrics and the threads' names.
@@ -123,7 +125,8 @@ class ComputePool {
   /// ends as cancelled, because f's value may be partial. So f may refer to the caller's variables.
   ///
   /// Errors: RESOURCE_EXHAUSTED with the reason OVERLOADED if the call was rejected without running, and INTERNAL if f
-  /// throws.
+  /// throws. The exception's text goes to the log, and not to a client. If you need the outcome of f even after a
+  /// cancellation, wrap the call in shielded(). A std::stop_callback runs on a worker, so it must be quick.
   template <class F>
   SKERRY_COPIES_ARGUMENTS auto run(F f) const {
     using Outcome = decltype(internal::call_for_result(f, std::declval<std::stop_token&>()));
@@ -132,7 +135,8 @@ class ComputePool {
 
   /// Returns a function for one input, whose concurrent calls become one call of `f`. That takes a std::vector<In> and
   /// perhaps a std::stop_token, and may run on several threads at once. It returns a vector with an Out or a
-  /// Result<Out> for each input, or a Result of such a vector. A batch is cancelled when all of its callers are.
+  /// Result<Out> for each input, or a Result of such a vector. A batch is cancelled when all of its callers are. What
+  /// `f` logs belongs to the trace of the batch's first caller.
   template <class In, class Out, class F>
   Batcher<In, Out> batcher(BatchOptions options, F f) const {
     auto run_batch = [shared = std::make_shared<F>(std::move(f))](std::span<void* const> items, std::stop_token& stop) {

@@ -87,7 +87,9 @@ class Resource {
   /// The current version, which lives as long as the pointer. Keep that for one request. Panics before the first load.
   std::shared_ptr<T> get() const { return std::static_pointer_cast<T>(state_->get()); }
   /// Loads a new version and makes it the current one. If that fails or is cancelled, the current one stays. Loads run
-  /// one at a time, and calls that arrive during one share the next.
+  /// one at a time, and calls that arrive during one share the next. Call it in a background task, because a request's
+  /// deadline would cancel it, and take its error with .result(), because a background task that fails stops the
+  /// service.
   SKERRY_COPIES_ARGUMENTS Task<> reload() const { return internal::ResourceState::reload(state_); }
   ResourceStatus status() const { return state_->status(); }
 

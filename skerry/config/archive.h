@@ -5,6 +5,8 @@
 //
 //   config::Archive archive = co_await config::export_documents(store, "staging/");
 //   co_await config::import_documents(store, archive, {.namespace_ = "production", .write = {.author = "ada"}});
+//
+// An archive has no history and no gray releases.
 #pragma once
 
 #include <array>

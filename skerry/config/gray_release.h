@@ -17,7 +17,8 @@
 
 namespace skerry::config {
 
-/// When instances abort a gray release on their own.
+/// When instances abort a gray release on their own. The comparison needs requests on an instance without the release.
+/// Health probes do not count.
 struct RollbackRule {
   bool enabled = true;
   /// The requests that the selected instances, and also the others, must have served in the last minute.
@@ -27,7 +28,8 @@ struct RollbackRule {
 };
 BOOST_DESCRIBE_STRUCT(RollbackRule, (), (enabled, min_requests, max_error_increase))
 
-/// An instance is selected if it matches any of `instances`, `tags` and `percent`.
+/// An instance is selected if it matches any of `instances`, `tags` and `percent`. An instance that starts later is
+/// selected with the probability of `percent`. An instance that rejects the release keeps the current version.
 struct GrayRelease {
   std::vector<std::string> instances = {};
   std::vector<std::string> tags = {};

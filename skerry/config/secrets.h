@@ -7,6 +7,9 @@
 //   Result<config::KeyRing> keys = config::KeyRing::parse(config::KeyRing::generate_key());
 //   Result<std::string> secret = keys->encrypt("hunter2");
 //   Result<std::string> plain = keys->decrypt("password=" + *secret);  // "password=hunter2"
+//
+// A service reads the key file whenever it decrypts, and tries a document again if its key was missing. So a new key
+// needs no restart.
 #pragma once
 
 #include <filesystem>

@@ -35,7 +35,8 @@ struct SubscriptionOptions {
   /// Whether run() continues without the document if the registry refuses to serve it.
   bool is_optional = false;
   /// Keeps the last accepted version in this file, with its secrets encrypted. The next start uses it if the registry
-  /// does not answer, has lost the document, or holds a version that `apply` rejects. May be empty.
+  /// does not answer, has lost the document, or holds a version that `apply` rejects. May be empty. A gray release is
+  /// never copied. The copy is also used if the key of a secret is missing, unless it needs that key too.
   std::filesystem::path copy_file = {};
   /// Identifies the registry, as its URL does. A copy from another registry is not used.
   std::string copy_source = {};

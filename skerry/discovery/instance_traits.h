@@ -37,7 +37,9 @@ struct TraitTexts {
   std::string tags = {};
   /// NAME=VALUE separated by commas, or a JSON object.
   std::string metadata = {};
-  /// "http", "http:/PATH", "tcp", "grpc", "grpc:SERVICE", "ttl", or a HealthCheck as a JSON object.
+  /// "http", "http:/PATH", "tcp", "grpc", "grpc:SERVICE", "ttl", or a HealthCheck as a JSON object. That object has the
+  /// keys of `services[].check`, with durations only in their _ms form: {"kind": "http", "path": "/up", "interval_ms":
+  /// 1000}. A check always goes to the instance's own host.
   std::string check = {};
 };
 

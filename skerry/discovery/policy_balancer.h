@@ -8,6 +8,8 @@
 //                        .balancer = std::make_shared<discovery::PolicyBalancer>("eu-1a")});
 //   telemetry::BaggageGuard key(telemetry::current_baggage().with("hash-key", "user-7"));
 //   co_await client.get("http://cart/api/cart");
+//
+// The balancer also avoids an instance for 250 ms after a broken connection to it.
 #pragma once
 
 #include <optional>

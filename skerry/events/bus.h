@@ -16,6 +16,10 @@
 //
 // All instances of a group must share one database, so that a partition's next owner finds its inbox, attempt counts
 // and parked events. run() fails with FAILED_PRECONDITION if a running member of the group uses another database.
+//
+// Publishing makes a PRODUCER span, and each attempt to handle the event a CONSUMER span below it. Their attributes
+// messaging.message.id, messaging.message.conversation_id and skerry.event.causation_id show which event caused which.
+// The last attempt sets skerry.event.outcome to handled, duplicate, stale, parked, dead or replayed.
 #pragma once
 
 #include <chrono>
@@ -52,7 +56,8 @@ struct BusOptions {
   /// How many records a group may queue in memory before its partitions are paused.
   std::size_t max_queued = 1'000;
   /// How long the inbox remembers event ids. A duplicate that arrives later is handled again, so this should exceed
-  /// both the topics' retention and the time in which a publisher may resend.
+  /// both the topics' retention and the time in which a publisher may resend. After a long stop or a restore, older ids
+  /// stay until events have been handled for a day.
   std::chrono::hours inbox_retention{24 * 14};
   /// How long an aggregate's version is remembered after its last event. A later event appears to follow a gap and
   /// waits for SubscribeOptions::park_limit.
@@ -65,7 +70,8 @@ struct BusOptions {
   /// those of SKERRY_KAFKA_CONFIG and SKERRY_KAFKA_PROPERTIES, which the bus reads by itself.
   kafka::Properties properties = {};
   /// How long a group waits for a silent instance before its partitions move. The default is 45 s, or 6 s for brokers
-  /// on the loopback interface. The property `session.timeout.ms` overrides it.
+  /// on the loopback interface. The property `session.timeout.ms` overrides it. An instance that loses its partitions
+  /// in this way cancels their handlers as soon as it learns of it.
   std::optional<std::chrono::milliseconds> session_timeout = {};
   /// A name that is unique among the instances and survives restarts, such as that of a StatefulSet's pod. An instance
   /// that returns within the session timeout then keeps its partitions, without a rebalance (static membership). The

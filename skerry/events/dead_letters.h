@@ -15,6 +15,8 @@
 // header `dlq_resolved`. This works on any broker and with concurrent operators. Each redrive and discard then
 // deletes what precedes the first unresolved letter, and what the group has read of its retry topic. That needs the
 // permission Delete on both topics.
+//
+// A group discovers its new retry topic within about 5 s.
 #pragma once
 
 #include <chrono>

@@ -86,7 +86,9 @@ struct PublishOptions {
   /// By default, derived from the event being handled. Outside a handler, correlation_id is the new event's own id.
   std::string correlation_id = {};
   std::string causation_id = {};
-  /// Publishes the event after this delay, or at this time; set at most one. It waits in the service's database.
+  /// Publishes the event after this delay, or at this time; set at most one. It waits in the service's database. A
+  /// delayed event continues the publisher's trace. If the instance that scheduled it has stopped, another sends it up
+  /// to 5 s late. Events that are due together leave in the order of their times.
   std::optional<std::chrono::milliseconds> delay = {};
   std::optional<Time> deliver_at = {};
   /// Names a scheduled event for Outbox::cancel. Replaces a waiting one of that name and topic. Defaults to the id.

@@ -58,7 +58,7 @@ std::vector<std::string> incompatibilities(const EventSchema& writer, const Even
 std::vector<std::string> breaking_changes(const EventSchema& before, const EventSchema& now, const EventSchema& reader);
 
 /// Returns what breaks when types change: for subscribers that still have `before`, and for new subscribers that read
-/// the events which are already in a topic.
+/// the events which are already in a topic. It does not compare rules (skerry/base/rules.h).
 std::vector<std::string> contract_violations(const std::vector<EventSchema>& before,
                                              const std::vector<EventSchema>& now);
 

@@ -49,7 +49,8 @@ struct RetryPolicy {
   std::vector<Code> permanent = {Code::kInvalidArgument, Code::kUnimplemented};
   /// For this long after an event first fails with UNAVAILABLE, an overload or a full disk, such failures are retried
   /// without using up max_attempts, so that the outage of a dependency makes no dead letters. Zero counts them like
-  /// other errors. The time starts again after a restart or a rebalance.
+  /// other errors. The time starts again after a restart or a rebalance. No attempt is counted either while the
+  /// service's database or the broker is down.
   std::chrono::milliseconds unavailable_timeout = std::chrono::hours(1);
   /// The growth and the random share of the delay; see BackoffPolicy.
   double factor = 2;
@@ -62,7 +63,7 @@ struct RetryPolicy {
 };
 
 /// How the events of one aggregate (a source and a subject) are ordered, on top of Kafka's order within a partition.
-/// An event without a subject has its key as the subject.
+/// An event without a subject has its key as the subject. The events of a source that have neither form one aggregate.
 enum class Ordering : std::uint8_t {
   /// In arrival order, one at a time per key.
   kAsReceived,
@@ -93,7 +94,8 @@ enum class OnReplay : std::uint8_t {
   kSkipHandled,
   /// Runs the handler again, with EventContext::is_replay(). What it publishes, schedules or cancels is dropped.
   /// Its calls, which carry the baggage entry `skerry.replay`, and its sagas and tasks happen again. Repeats follow the
-  /// order of the partition, whatever the Ordering.
+  /// order of the partition, whatever the Ordering. With a database, each event is repeated once, even if the topic
+  /// holds duplicates or the process crashes.
   kHandleAgain,
   /// Runs the handler again and publishes its events too.
   kHandleAndPublishAgain,
@@ -119,7 +121,8 @@ struct SubscribeOptions {
   /// events of its key behind it. Otherwise it waits in memory and holds back the partition's committed offset.
   /// Attempts, delays and unavailable_timeout then outlast restarts, and delays are rounded up to a second. Each event
   /// costs one more read, and the consumer lag leaves queued events out. An instance without the option still drains a
-  /// queue that it finds at its start.
+  /// queue that it finds at its start. So if a rolling update turns it off while skerry_events_queued_retries is not 0,
+  /// restart once more.
   bool retry_queue = false;
   /// A partition is paused while this many of its events are in the retry queue.
   std::size_t max_queued_retries = 100'000;

@@ -5,6 +5,8 @@
 // serialized.
 //
 //   std::shared_ptr<ShelfService> shelf = grpc::local_client<ShelfService>(std::make_shared<Shelf>());
+//
+// Such calls are always counted, but they are timed and get spans only if their trace is sampled.
 #pragma once
 
 #include <memory>

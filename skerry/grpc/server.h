@@ -79,7 +79,9 @@ class Server {
 
   /// Adds a route for each method and each google.api.http annotation, so that middleware such as CORS
   /// (skerry/grpc/cors.h) also applies to calls from browsers. Native gRPC does not need this. Call it after the last
-  /// add(). The server must outlive the routes.
+  /// add(). The server must outlive the routes. An annotation may have path templates, `additional_bindings`,
+  /// `response_body` and google.api.HttpBody. A query parameter that names no field gets 400, and a path that conflicts
+  /// with another route makes Routes::check fail.
   void add_routes(http::RouteGroup& routes);
 
  private:

@@ -12,6 +12,10 @@
 //    "retryThrottling": {"maxTokens": 10, "tokenRatio": 0.1}}
 //
 // Only the most specific entry applies: a method's entry inherits nothing from its service's entry.
+//
+// Service::client logs an invalid config, and keeps the last valid one. A stream of requests is retried only if no
+// request has been sent. A server sets the delay before a retry by failing with retry_after()
+// (skerry/resilience/retry_after.h), which is sent as grpc-retry-pushback-ms.
 #pragma once
 
 #include <chrono>

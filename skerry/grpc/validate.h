@@ -20,7 +20,7 @@ Result<> validate_message(const google::protobuf::Message& message);
 /// Wraps a service so that it receives only valid requests. Every service that is served is wrapped in this way. In a
 /// stream, receive() fails at the first invalid message.
 /// If a request type has a rule that cannot be checked, its requests fail with INTERNAL, and a skerry::Service does not
-/// start.
+/// start. Requests are checked after the interceptors, also in calls within the process.
 template <Service S>
 std::shared_ptr<S> validated(std::shared_ptr<S> implementation) {
   static_assert(

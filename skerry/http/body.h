@@ -10,6 +10,9 @@
 //
 // A small body that arrived together with its headers is complete, and reading it neither suspends nor allocates. A
 // streaming body is not thread-safe: read it on the worker that it was given to, from one task at a time.
+//
+// A handler may respond without reading the request's body. A client that expects "100 Continue" gets it at the first
+// read.
 #pragma once
 
 #include <cstddef>

@@ -32,7 +32,8 @@ enum class Protocol : std::uint8_t {
 inline constexpr BackoffPolicy kConnectBackoff{
     .first = std::chrono::milliseconds(100), .max = std::chrono::seconds(10), .factor = 1.6, .jitter = 0.2};
 
-/// How send() handles redirects (301, 302, 303, 307 and 308).
+/// How send() handles redirects (301, 302, 303, 307 and 308). After 301 or 302, a POST becomes a GET without its body.
+/// After 303, so does every method but HEAD.
 struct RedirectPolicy {
   /// The maximum number of redirects per request; one more is an error. With zero, the caller receives the redirect
   /// response.

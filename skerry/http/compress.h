@@ -32,7 +32,8 @@ Middleware compress(std::size_t min_bytes = kMinCompressedBytes);
 Middleware compress_with_limit(std::size_t min_bytes, std::size_t max_encoders);
 
 /// Decompresses request bodies as the handler reads them. Responds with 413 if the decompressed size exceeds
-/// `max_bytes`, 415 for an unsupported encoding, and 400 for corrupt data.
+/// `max_bytes`, 415 for an unsupported encoding, and 400 for corrupt data. Without it, FromJson, FromForm and
+/// MultipartReader answer 415 to a body that has a Content-Encoding, and Request::body has the bytes as they were sent.
 Middleware decompress(std::uint64_t max_bytes);
 
 }  // namespace skerry::http

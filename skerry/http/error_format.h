@@ -4,6 +4,9 @@
 // panics. Its schema appears in the OpenAPI document.
 //
 //   app.format_errors(http::problem_details());
+//
+// The format also applies to gRPC methods that are called with JSON, but the gateway's own errors keep the standard
+// one. http::error_for_status restores an Error from the standard format and from problem_details().
 #pragma once
 
 #include <functional>

@@ -40,6 +40,7 @@ Task<T> json_answer(Task<Response> answer) {
 }  // namespace internal
 
 /// Parses a response of type application/json or any +json type. Fails with INTERNAL if the body is not a valid T.
+/// Prefer it to parse_json, whose error would reach your own client as a 400 that quotes the body.
 template <class T>
 Task<T> read_json(Response& response, std::size_t max_bytes = kMaxBoundBodyBytes) {
   const std::string text = co_await internal::read_json_answer(response, max_bytes);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Reports that a limit was hit. http_server_limits_total counts each hit, labeled with the name of the option or
-// function that sets the limit, so that operators can spot an attack or a limit that is too low. docs/build/http.md
+// function that sets the limit, so that operators can spot an attack or a limit that is too low. docs/reference/http.md
 // lists the built-in limits.
 //
 //   // Counted when the error becomes a response:

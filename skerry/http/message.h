@@ -121,7 +121,9 @@ struct Response : ResponseHead {
 
 /// Handles a server's requests. It is called concurrently on all workers, so it must be thread-safe. An error becomes
 /// an error_response, and a panic becomes 500. The task is cancelled if the client disconnects, except for a write to a
-/// Service. Take the request by value, as in any coroutine; it is moved directly into the parameter.
+/// Service. Take the request by value, as in any coroutine; it is moved directly into the parameter. In a Service, a
+/// request with a method other than GET, HEAD or OPTIONS goes on after a disconnect for up to the drain timeout, unless
+/// limit_time or a gRPC deadline cancels it earlier. The producer of a streamed response is always cancelled.
 using Handler = std::function<Task<Response>(Request&&)>;
 
 /// Create a response with the content type "text/plain; charset=utf-8" or "application/json".

@@ -95,7 +95,8 @@ class AuthorityResolver final : public Resolver {
   Task<Live<Endpoints>> resolve(std::string authority) override;
 };
 
-/// Resolves names to manually configured endpoints, and all other names like AuthorityResolver.
+/// Resolves names to manually configured endpoints, and all other names like AuthorityResolver. To call a server on a
+/// Unix domain socket, give a name the endpoint "unix:PATH", and use that name as the URL's host.
 class StaticResolver final : public Resolver {
  public:
   /// Replaces the endpoints of a name. Clients see the change immediately. Thread-safe.

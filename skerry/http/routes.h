@@ -78,7 +78,8 @@ class RouteGroup {
                     "write [](http::Request request, http::Next next) -> Task<http::Response> { ... }");
     }
   }
-  /// Strict mode: in the routes added from now on, FromJson answers 400 to a field that its struct does not have.
+  /// Strict mode: in the routes added from now on, FromJson answers 400 to a field that its struct does not have. The
+  /// OpenAPI document then gives those bodies `additionalProperties: false`.
   void reject_unknown_fields(bool reject = true) { is_strict_ = reject; }
   /// Creates a nested group that starts with a copy of this group's middleware and strict mode.
   RouteGroup group(std::string_view prefix) const;

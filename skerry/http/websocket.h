@@ -15,6 +15,8 @@
 //
 // `receive` returns nullopt once the WebSocket has closed for any reason, and `closed` reports the reason. Pings and
 // dead peer detection are automatic. WebSockets only use HTTP/1.1; browsers open such a connection automatically.
+//
+// To push messages from elsewhere in the service, give each WebSocket a channel, and a task that forwards from it.
 #pragma once
 
 #include <chrono>

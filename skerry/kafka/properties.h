@@ -8,6 +8,10 @@
 // The text format is one KEY=VALUE per line. Blank lines and lines that start with # or ! are ignored, and so is white
 // space around keys and values. A value is taken literally unless it is enclosed in double quotes; inside quotes, \n,
 // \r, \" and \\ are escapes. Error messages never contain a value, which may be a password.
+//
+// A client checks every second whether the files in ssl.*.location have changed, or the sasl.* and ssl.* properties of
+// its file. It logs a warning and keeps its previous credentials until a broker accepts the new ones on a separate
+// connection. It then reconnects, which makes a consumer's group rebalance.
 #pragma once
 
 #include <cstddef>

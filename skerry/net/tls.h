@@ -19,6 +19,11 @@
 // lacks its intermediate, or has less than a quarter of its lifetime and 14 days left.
 //
 // A connection is closed after 64 KiB of TLS replies that the peer does not read, or of messages without data.
+//
+// A service and Skerry's servers also check the files ten times a second in the background. The metric
+// tls_certificate_expiry_timestamp_seconds has the earliest expiry of a chain, and the latest of any other CA file. It
+// does not cover the certificates of Kafka and PostgreSQL connections, which their libraries read. A server logs why it
+// has refused a client's certificate, at most once in 10 s.
 #pragma once
 
 #include <chrono>

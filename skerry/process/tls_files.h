@@ -3,6 +3,9 @@
 // The TLS command-line options that services and platform servers share. With `cert` and `key`, the process serves TLS.
 // With `client_ca`, it also requires client certificates. With `ca`, it calls other servers over TLS and presents its
 // own certificate. Each value is a file path or PEM text.
+//
+// A called service must have a certificate for its name in the registry, such as "order". The registry and the
+// collector are called over TLS only if their URL starts with https://.
 #pragma once
 
 #include <memory>

@@ -48,9 +48,11 @@ struct QueueOptions {
 enum class Priority : std::uint8_t { kNormal, kHigh };
 
 struct PushOptions {
-  /// The task does not start before this time has passed. At most kMaxDelay.
+  /// The task does not start before this time has passed. At most kMaxDelay. It is measured by the machines' wall
+  /// clocks, and needs no plugin in the broker.
   std::chrono::milliseconds delay{0};
-  /// High-priority tasks overtake the backlog of normal ones.
+  /// High-priority tasks overtake the backlog of normal ones. If both priorities have a backlog, they share the
+  /// worker's slots.
   Priority priority = Priority::kNormal;
   /// Identifies the task in all its attempts; generated if empty. The queue does not deduplicate by id.
   std::string id = {};

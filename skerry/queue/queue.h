@@ -74,18 +74,23 @@ class Queue {
   /// Creates the tables in Options::database. Await it before the first push in a transaction. Service does so.
   Task<> open() const { return queue_->open(); }
   /// Sends the tasks in the outbox to the broker until cancelled, and waits out outages. Any number of processes may
-  /// run it. Service does so.
+  /// run it. Service does so. The tasks that a crashed relay was sending wait for 15 s, and may arrive twice. A damaged
+  /// row, or a task that the broker refuses, is logged and tried again with pauses of up to 30 s, while other tasks
+  /// pass it.
   Task<> relay() const { return queue_->relay(); }
 
   /// Handles tasks on the calling worker thread until cancelled, and waits out broker outages. Fails if the options are
-  /// invalid, or if the broker rejects the credentials, the permissions or the queue's settings.
+  /// invalid, or if the broker rejects the credentials, the permissions or the queue's settings. The handlers share
+  /// that thread, so give computations to a pool. A task that cannot be moved to a delay or dead queue, as for lack of
+  /// permission, keeps its slot and logs warnings until it can. Each attempt has the span "process QUEUE", which
+  /// continues the trace and baggage of "send QUEUE".
   Task<> work(Handler handler, WorkOptions options = {}) const {
     return queue_->work(std::move(handler.erased_), options);
   }
 
   /// Returns the oldest tasks that were set aside. Each call on dead tasks scans up to kMaxDeadTasks of them. On
-  /// RabbitMQ, other processes cannot see the tasks meanwhile, and their order may change. On Kafka, redriven and
-  /// discarded tasks stay in the topic, and each call reads all of it.
+  /// RabbitMQ, other processes cannot see the tasks meanwhile, and their order may change. On Kafka, each call reads
+  /// the whole topic, in which a redriven or discarded task stays until no older dead task is left.
   Task<std::vector<DeadTask>> dead_tasks(std::size_t limit = 100) const { return queue_->dead_tasks(limit); }
   /// Returns the dead task with this id to the queue, with a fresh count of attempts. Errors: NOT_FOUND.
   Task<> redrive(std::string id) const { return queue_->remove_dead(std::move(id), /*redrive=*/true); }
@@ -94,6 +99,7 @@ class Queue {
   /// Deletes the dead task with this id. Errors: NOT_FOUND.
   Task<> discard(std::string id) const { return queue_->remove_dead(std::move(id), /*redrive=*/false); }
   /// Like redrive() and discard(), with one scan for all ids. They skip unknown ids and return the number of tasks.
+  /// They also take the copies of a task that a crash can leave.
   Task<std::size_t> redrive_many(std::vector<std::string> ids) const {
     return queue_->take_dead(std::move(ids), /*redrive=*/true);
   }
@@ -101,7 +107,8 @@ class Queue {
     return queue_->take_dead(std::move(ids), /*redrive=*/false);
   }
 
-  /// Decodes DeadTask::body. Errors: INVALID_ARGUMENT, also if it has fields and T knows none of them.
+  /// Decodes DeadTask::body. Errors: INVALID_ARGUMENT, also if it has fields and T knows none of them. A worker sets
+  /// such a task aside, so update the workers before you push tasks that have only new fields.
   static Result<T> decode(std::string_view body) {
     if constexpr (kIsProtobuf) {
       T task;

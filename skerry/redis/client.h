@@ -22,6 +22,8 @@
 //
 // The client does not support reading from replicas, SSUBSCRIBE, CLIENT TRACKING or MONITOR. Its spans have the
 // command's name and the server's address, but no keys or values.
+//
+// If no sentinel answers, the client stays with the primary that it knows.
 #pragma once
 
 #include <chrono>
@@ -86,7 +88,8 @@ class Client {
   SKERRY_COPIES_ARGUMENTS Task<std::vector<Reply>> watch(const std::vector<std::string_view>& keys,
                                                          std::function<Task<std::vector<Command>>()> prepare) const;
 
-  /// Runs a command without keys, such as DBSIZE, on every primary.
+  /// Runs a command without keys, such as DBSIZE, on every primary. In a cluster, call() sends such a command to only
+  /// one node.
   Task<std::vector<Reply>> call_on_primaries(Command command) const;
   /// Passes the keys that match a glob pattern to `visit`, in batches, from every primary. A key may appear twice.
   Task<> scan(std::string pattern, std::function<Task<>(std::vector<std::string>)> visit) const;

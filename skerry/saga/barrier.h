@@ -68,7 +68,8 @@ class Barrier {
   /// RunnerOptions::keep_ended in the past, because newer keys may be used again.
   Task<std::int64_t> prune(std::chrono::system_clock::time_point horizon);
   /// Removes the keys that have not been used for `retention`, at once and then every ten minutes, until cancelled.
-  /// Without this or prune(), the table grows with every step. Logs failures.
+  /// Without this or prune(), the table grows with every step. Logs failures. Choose a retention that is longer than a
+  /// saga can run plus RunnerOptions::keep_ended, because the compensation of a forgotten run undoes nothing.
   Task<> keep_pruned(std::chrono::milliseconds retention = kDefaultBarrierRetention);
 
  private:

@@ -101,7 +101,8 @@ class Definition {
  public:
   /// `name` is the name passed to Runner::start. Each saga stores its `version`, and a process ignores sagas whose
   /// version it has not registered. Use a new version when the steps change, and keep the old one until its last saga
-  /// has ended.
+  /// has ended. If no instance can run an open saga, `skerry ctl status` reports it, and it can be neither retried nor
+  /// compensated. Register its version again, with the original steps.
   Definition(std::string name, int version) : name_(std::move(name)), version_(version) {}
 
   /// Adds a step that starts when all earlier steps are done. The name must be unique and pass valid_step_name.
@@ -124,7 +125,8 @@ class Definition {
   }
 
   /// Cancels a saga that is still running this long after its start, like Runner::cancel. A saga that has been stuck
-  /// is left to its operator.
+  /// is left to its operator. Its compensations run as usual, so during an outage it ends only when its commands can
+  /// travel again.
   Definition& deadline(std::chrono::milliseconds limit) {
     deadline_ = limit;
     return *this;

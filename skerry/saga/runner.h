@@ -24,6 +24,10 @@
 //
 // On PostgreSQL and MySQL, leases and timers follow the server's clock. Commands, updates and on_end run again if their
 // transaction conflicts with another, so they must have no effect outside it.
+//
+// A transaction locks the saga that it works on. An instance that freezes meanwhile keeps the lock until the server
+// ends its transaction, after 30 s by default. If the server does not confirm a commit, the saga continues as after a
+// crash.
 #pragma once
 
 #include <chrono>
@@ -92,9 +96,9 @@ class Runner {
   /// Starts a saga in `tx`, using the highest version of `definition`. Its first commands are published in `tx`, and
   /// its first calls start soon after the commit. The saga joins the current task's trace.
   ///
-  /// Errors: ALREADY_EXISTS for a duplicate id; INVALID_ARGUMENT if the id fails valid_id, or the data exceeds 1 MiB or
-  /// is invalid UTF-8; NOT_FOUND for an unknown definition; INTERNAL if T is not the definition's type; any error of
-  /// the first commands.
+  /// Errors: ALREADY_EXISTS for a duplicate id; INVALID_ARGUMENT if the id fails valid_id, or the data exceeds
+  /// RunnerOptions::max_data_bytes (1 MiB by default, and at most 8 MiB) or is invalid UTF-8; NOT_FOUND for an unknown
+  /// definition; INTERNAL if T is not the definition's type; any error of the first commands.
   template <class T>
   SKERRY_COPIES_ARGUMENTS Task<> start(sql::Transaction& tx, std::string definition, std::string id, const T& data) {
     const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kStorage);

@@ -6,6 +6,10 @@
 //   app.schedule("digest", "0 7 * * MON", {.zone = "Asia/Shanghai"}, [&db](schedule::Run run) -> Task<> {
 //     co_await db.execute("insert into digests (id) values (?) on conflict do nothing", run.id);
 //   });
+//
+// A job keeps its pause and its history for as long as it keeps its name. One that you remove or rename keeps its rows
+// in skerry_job and skerry_job_history, and nothing finishes its interrupted or waiting runs. If it returns, the runs
+// in between count as missed. Each attempt starts a trace with the span "job NAME".
 #pragma once
 
 #include <chrono>
@@ -26,7 +30,10 @@ namespace skerry::schedule {
 /// set too are refused, as are Quartz's W, its year field, and L in the day of the week.
 ///
 /// While versions with different schedules run, that of the instance that started last is in force. Once no instance
-/// has it, the other returns after lease_timeout. A new schedule starts no runs for times before the change.
+/// has it, the other returns after lease_timeout. A new schedule starts no runs for times before the change. In the day
+/// of the week, 0 and 7 are Sunday, on which "@weekly" runs. Quartz numbers the days differently, so use names. `?`
+/// means `*` in the two day fields, and a sixth field at the front is the second. An interval counts from the start of
+/// 1970 in the job's zone, so a restart does not shift it.
 class When {
  public:
   When(const char* expression) : text_(expression) {}
@@ -76,10 +83,13 @@ struct Options {
   std::chrono::milliseconds start_timeout = std::chrono::minutes(1);
   /// An attempt that takes longer is cancelled, and fails.
   std::chrono::milliseconds attempt_timeout = std::chrono::hours(1);
-  /// Applies to every error, timeout and panic. Set only `attempts` and `backoff`.
+  /// Applies to every error, timeout and panic. Set only `attempts` and `backoff`. A pending retry survives a restart,
+  /// and a failed run does not affect the next one.
   RetryPolicy retry = {.attempts = 1};
   /// How long an instance may be silent before its run counts as lost. At least one second. After an outage of the
-  /// database, the instances that lived through it take no run from each other for this long.
+  /// database, the instances that lived through it take no run from each other for this long. An instance that cannot
+  /// renew its lease cancels the run shortly before another may take it. The others may need 5 s more to notice a lost
+  /// run.
   std::chrono::milliseconds lease_timeout = std::chrono::seconds(30);
   /// How often a lost run starts again. This uses up none of the attempts of `retry`.
   int max_recoveries = 1;
@@ -88,7 +98,8 @@ struct Options {
   std::chrono::milliseconds drain_timeout = std::chrono::seconds(3);
   /// The limit for runs that are running or waiting; further ones are skipped. At most 1,000.
   int max_open_runs = 100;
-  /// How many entries the history keeps.
+  /// How many entries the history keeps. Runs that were skipped or missed have entries too, and a stretch of missed
+  /// runs has one.
   int max_history = 100;
 };
 

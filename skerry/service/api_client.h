@@ -107,7 +107,8 @@ struct ApiOptions {
   /// if no server has processed them. A Retry-After above `backoff.max` ends the call. Without a budget, the client
   /// has its own.
   RetryPolicy retry = {.backoff = {.first = std::chrono::milliseconds(100), .max = std::chrono::seconds(5)}};
-  /// It counts calls, not attempts.
+  /// It counts calls, not attempts. Timeouts, failed connections and the API's own failures count against it, but a
+  /// refusal such as 404 or 429 does not.
   CircuitBreakerPolicy breaker = {};
   /// For a private CA or a client certificate. If null, the system's CAs are trusted.
   std::shared_ptr<net::TlsClient> tls = nullptr;
@@ -229,7 +230,8 @@ class ApiResponse : public http::ResponseHead {
 /// A call fails with UNAVAILABLE if the API cannot be reached or the breaker is open, DEADLINE_EXCEEDED after the
 /// timeout, RESOURCE_EXHAUSTED if the body is too large, and FAILED_PRECONDITION if the key is empty. The typed calls
 /// also fail like ApiResponse::value(). Without a T, they ignore the body. The caller's deadline and cancellation
-/// apply.
+/// apply. A request carries the trace id and a User-Agent with the service's name, but no baggage. An error quotes the
+/// first 300 bytes of the body, except that of a 401, and one that has eight letters or digits in a row from the key.
 class ApiClient {
  public:
   /// Call before run() or in on_start. `name` stands for the API in errors and in tests. The service does not start if

@@ -129,6 +129,7 @@ class Service {
     std::function<void(telemetry::LogLevel level, std::string_view line)> log = nullptr;
   };
   /// Creates a service that installs no signal handlers. Call run() on a thread of your choice, and stop() to end it.
+  /// To learn what it uses, a release runs the program up to run() and then kills it.
   Service(std::string name, Guest guest);
   /// For testing::TestService.
   Service(std::string name, internal::Embedding embedding);
@@ -158,7 +159,9 @@ class Service {
 
   /// Declares a command-line flag of this service, such as "--max-items", which --help then lists. Returns the flag's
   /// value, else that of the environment variable, else `usual`. The type of `usual` selects the syntax: text, bool,
-  /// integer, double, or a duration ("5s"), which is returned in milliseconds. run() reports an invalid value.
+  /// integer, double, or a duration ("5s"), which is returned in milliseconds. run() reports an invalid value. A bool
+  /// is set by "--loud" and cleared by "--loud=false". Declare flags before run(), which refuses any that is not
+  /// declared.
   template <class T>
   auto flag(std::string name, T usual, std::string help, std::string variable = {}) {
     const internal::Flag declared{std::move(name), std::move(help), std::move(variable)};
@@ -218,7 +221,8 @@ class Service {
     return bus<M>().publish(message, std::move(key), std::move(options));
   }
   /// The bus behind subscribe() and publish(), for other consumer groups, limits and dead letters. It is open from the
-  /// first on_start hook. Inline, so that only its callers need skerry::service_events.
+  /// first on_start hook. Inline, so that only its callers need skerry::service_events. It keeps its outbox and inbox
+  /// in database(), so do not run an events::Bus of your own on that database.
   const std::shared_ptr<events::ServiceBus>& events() {
     if (events_ == nullptr) events_ = internal::make_service_bus(name());
     return events_;
@@ -262,14 +266,18 @@ class Service {
     return Compute::pool(*state_, name, options);
   }
   /// Returns a Resource<T>, which is loaded in the order of the on_start hooks, before any request, event or job runs.
-  /// Meanwhile the service reports its progress and answers probes. Call before run().
+  /// Meanwhile the service reports its progress and answers probes. Call before run(). On the admin port, GET
+  /// /resources/NAME shows its `version`, `loading`, `percent` and last `error`. POST /resources/NAME/reload answers
+  /// once the new version serves, and the load goes on if the client leaves. After a failed reload, correct the data
+  /// before a restart, because a new process has no old version to keep.
   template <class T, class F, class Compute = internal::ServiceCompute>
   auto resource(std::string name, F load, typename Compute::template OptionsOf<T> options = {}) {
     return Compute::template resource<T>(*state_, std::move(name), std::move(load), std::move(options));
   }
   /// For any thread: runs f(), which returns a Task<T>, on a worker once the service listens. Returns a
   /// std::future<Result<T>>, which a task must not wait for. The result is UNAVAILABLE if the service stops first, and
-  /// RESOURCE_EXHAUSTED if 10,000 such tasks are unfinished.
+  /// RESOURCE_EXHAUSTED if 10,000 such tasks are unfinished. Do not wait for the future in an on_start hook or in the
+  /// load of a resource, since the service does not listen yet.
   template <class F, class Compute = internal::ServiceCompute>
   [[nodiscard]] auto submit(F f) {
     return Compute::submit(*state_, std::move(f));
@@ -287,7 +295,10 @@ class Service {
     return Sharding::template shards<S>(*state_, std::move(service), client_interceptors_);
   }
   /// Like background(), but only on the one instance that is elected for `role`. The task may take the fencing token, a
-  /// std::int64_t. It is cancelled if the instance loses the role, and runs again when it is elected again.
+  /// std::int64_t. It is cancelled if the instance loses the role, and runs again when it is elected again. A leader
+  /// that is stopping keeps the role until its task has ended, and a task that returns keeps it too. The election is
+  /// the lock /skerry/leaders/SERVICE/ROLE in etcd, whichever registry lists the instances. The token also follows the
+  /// clock, so it keeps growing after etcd is restored from a backup.
   template <class F, class Sharding = internal::ServiceShards>
   void lead(std::string role, F task) {
     Sharding::lead(*state_, std::move(role), std::move(task));
@@ -324,14 +335,18 @@ class Service {
   void del(std::string_view pattern, http::RouteHandler handler, const std::vector<http::Middleware>& around = {}) {
     routes().del(pattern, std::move(handler), around);
   }
-  /// The routes of the service port. Use this for route groups, shared middleware and static files.
+  /// The routes of the service port. Use this for route groups, shared middleware and static files. Guards and your own
+  /// middleware that you add here also run for native gRPC calls from the network, except health checks and reflection.
+  /// Skerry's middleware for limits, CORS, compression, errors, idempotency and the access log does not. To keep
+  /// middleware away from the gRPC methods, add it to a group.
   http::Routes& routes();
 
   /// The size limits, count limits and timeouts of the service port. Change them before run(). `tls` is already set
   /// from the command-line options.
   http::ServerOptions& server_options();
   /// The options of the gRPC server. Its message limit also applies to the responses that client() receives. Change
-  /// them before the first serve(), add_interceptor() or client().
+  /// them before the first serve(), add_interceptor() or client(). A higher message limit also raises the
+  /// `max_body_bytes` of server_options(), unless you have changed that.
   grpc::ServerOptions& grpc_options();
   /// The workers, the threads for blocking() and the watchdog (skerry/async/runtime.h). Change them before run().
   RuntimeOptions& runtime_options();
@@ -354,14 +369,16 @@ class Service {
   }
   /// An HTTP/1.1 client that resolves service names through the registry, as in `get("http://user/api/users/u1")`, and
   /// retries failed idempotent requests.
-  /// For WebSockets: `http::WebSocket::connect(app.http_client(), "ws://user/feed")`.
+  /// For WebSockets: `http::WebSocket::connect(app.http_client(), "ws://user/feed")`. A request that is retried after a
+  /// 504 may still be running, so a PUT or a DELETE must be safe to run twice at once.
   http::Client& http_client();
 
   /// Returns the live configuration, merged from the defaults, `skerry.yaml`, the environment and the registry, in
   /// increasing precedence (skerry/config/layers.h). The key's data id defaults to the service name. The value is
   /// updated whenever the registry's document changes. Gray releases, secrets and the schema that the service publishes
   /// for T are described in docs/build/configuration.md. Keep the result, because each call adds a watch, up to 4,096.
-  /// While the service runs, a call returns the lower layers at once, and the registry's layer follows.
+  /// While the service runs, a call returns the lower layers at once, and the registry's layer follows. An invalid
+  /// configuration fails the start, also in on_start. Later, it is only logged.
   template <class T>
   Live<T> config(config::ConfigKey key = {.group = "default"}, T defaults = {}) {
     config::ConfigurationStart<T> start{.defaults = std::move(defaults), .file = {}, .environment = {}, .reporter = {}};
@@ -389,13 +406,15 @@ class Service {
   /// Adds a hook that runs after the last request has completed. Errors are logged.
   void on_stop(std::function<Task<>()> hook);
   /// Runs `task` concurrently with requests, and cancels it at shutdown. If the task fails, the service stops and run()
-  /// returns 1. `task_name` appears in logs.
+  /// returns 1. `task_name` appears in logs. While the service runs, the task starts at once, unless the shutdown has
+  /// already cancelled the background tasks.
   void background(std::string task_name, std::function<Task<>()> task);
 
   /// Adds a condition to /ready. The condition is false until the returned handle is set to true. The
   /// gateway and other services send the instance nothing while a condition is false, because it has the weight 0 in
   /// the registry. With DNS or a file as the registry, only a health check tells them. Events and jobs go on. The gRPC
-  /// health service follows /ready, under the empty name, the service's name and that of each interface.
+  /// health service follows /ready, under the empty name, the service's name and that of each interface. Callers learn
+  /// of a change only while the registry is up.
   Live<bool> readiness(std::string condition);
 
   /// Serves until SIGINT or SIGTERM; a second signal terminates the process immediately. Returns the exit code for

@@ -51,6 +51,10 @@
 //
 // SKERRY_SERVICE_CONFIG holds the configuration's file layer as a JSON object, which `skerry dev` takes from
 // `skerry.yaml`.
+//
+// The drain delay may be at most 60m. An --admin address of 0.0.0.0 or [::] is registered with the host of --advertise.
+// For --describe, which SKERRY_DESCRIBE=1 also selects, no hook runs and nothing is opened, except by your own code
+// before run().
 #pragma once
 
 #include <chrono>
@@ -116,7 +120,12 @@ struct ServiceOptions {
   discovery::InstanceTraits traits = {};
   /// Whether startup waits until each document, or its absence, is known from the registry or from a copy.
   bool require_config = false;
-  /// How long requests may wait for a worker or the database before further ones are rejected. Empty: no limit.
+  /// How long requests may wait for a worker or the database before further ones are rejected. Empty: no limit. While
+  /// workers are the limit, requests for any route are rejected. The wait for the database or a pool has a limit for
+  /// each route, so routes that need neither go on. A queue always has room for 16 requests, so slow handlers can make
+  /// them wait for longer than this. A rejection costs about as much as the cheapest request, so shedding helps little
+  /// if the handlers do next to nothing. The probes, /metrics, the path of --check and the admin port are never
+  /// rejected.
   std::optional<std::chrono::milliseconds> shed_load = {};
 };
 

@@ -20,14 +20,17 @@
 
 namespace skerry {
 
-/// An instance's place among those of its service. Without `slots` in the project file, it is the only one.
+/// An instance's place among those of its service. Without `slots` in the project file, it is the only one. When the
+/// count grows from 3 to 4, a quarter of the keys move to the new slot. The balancing policy `consistent_hash` sends a
+/// key to its owner too, but to another slot while that one is down, which suits a cache.
 struct Slot {
   /// From 0.
   std::uint32_t index = 0;
   std::uint32_t count = 1;
   /// Such as "index-slot-0", for a consumer group of its own.
   std::string name = {};
-  /// Exists, and no other instance uses it while this one runs.
+  /// Exists, and no other instance uses it while this one runs. Leave the file .skerry-id in it alone: by that file,
+  /// Skerry notices a directory that was lost. The directory of a removed slot stays.
   std::filesystem::path directory = {};
 
   /// True in exactly one slot: that which Shards::owner_of and consistent hashing choose for the key.

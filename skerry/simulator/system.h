@@ -164,15 +164,18 @@ class System {
     parts_.services.push_back({std::move(name), std::move(set_up), std::move(options)});
   }
   /// Rehearses a release: in each run, `next` replaces the service while users are at work, with both versions side by
-  /// side on one database. Half of the runs roll it back at some step.
+  /// side on one database. Half of the runs roll it back at some step. Both versions use the new .proto files. To
+  /// rehearse a changed event, give each version its own struct of that name.
   void release(std::string service, SetUp next) { parts_.releases[std::move(service)] = std::move(next); }
 
   /// Adds a service that stands in for a server outside the system, such as "https://api.pay.example". Its host name
-  /// is its name in queries and schedules. It meets faults like any service.
+  /// is its name in queries and schedules. It meets faults like any service. An ApiClient that calls it still needs a
+  /// key, which you can put into its service's `config`.
   void outside(std::string url, SetUp set_up, SimulatedServiceOptions options = {}) {
     parts_.outside.push_back({std::move(url), std::move(set_up), std::move(options)});
   }
-  /// Stands in for the OpenID provider with this issuer URL, whose tokens World::sign_in gives out.
+  /// Stands in for the OpenID provider with this issuer URL, whose tokens World::sign_in gives out. If your settings
+  /// read roles or scopes from other claims, set those in the identity's `claims`. No token has the type at+jwt.
   void identity_provider(std::string issuer, std::string algorithm = "ES256") {
     parts_.providers.push_back({std::move(issuer), std::move(algorithm)});
   }

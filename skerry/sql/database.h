@@ -11,6 +11,9 @@
 //   });
 //
 // Calls suspend only the calling task. A Database is thread-safe and must outlive the tasks that use it.
+//
+// A call returns at its task's deadline, and the statement is then cancelled on the server. Only the commit or rollback
+// of transaction() is awaited beyond the deadline. On SQLite, a deadline interrupts only reads.
 #pragma once
 
 #include <chrono>
@@ -101,7 +104,9 @@ class Database final : public Executor {
   /// MySQL cannot roll back DDL, so there each statement commits, and the next call continues after the last of them.
   Task<> migrate(std::vector<Migration> steps);
   /// The same for files, each in a transaction of its own or, if it says so, in none. After a failure, the earlier
-  /// files stay applied, and the error names the file and the line.
+  /// files stay applied, and the error names the file and the line. An instance whose files are all applied does not
+  /// wait for the migration of a newer one. A database with the history table of another tool, such as Flyway or goose,
+  /// is refused until it has a baseline().
   Task<> migrate(MigrationSet migrations);
   /// Compares the migrations with those that have been applied, in the order of their versions. It only reads.
   Task<std::vector<MigrationStatus>> migration_status(MigrationSet migrations);
@@ -110,7 +115,8 @@ class Database final : public Executor {
   Task<> baseline(MigrationSet migrations, std::string version);
 
   /// Runs body(tx), which returns a Task<>, in an exclusive transaction, unless any process has already committed one
-  /// with this name. Returns true if the body ran. Use it to seed a database that several instances share.
+  /// with this name. Returns true if the body ran. Use it to seed a database that several instances share. While
+  /// another instance migrates or fills, it waits for up to an hour or until its deadline, whatever `busy_limit` is.
   template <class F>
   Task<bool> fill_once(std::string name, F body) {
     if constexpr (std::is_same_v<std::invoke_result_t<F&, Transaction&>, Task<>>) {

@@ -20,6 +20,11 @@
 //
 // A statement that the database rejects changes nothing. In a Transaction, a write whose returned rows do not fit the
 // call has already run: let the error propagate to roll it back.
+//
+// With an empty list, `in (?)` matches no row, and `not in (?)` matches every row. On PostgreSQL, a write outside a
+// transaction whose result exceeds `max_rows` after its commit was sent fails with UNKNOWN. On SQLite, `vacuum into ?`
+// needs a path that does not exist yet, and leaves an incomplete copy for you to delete if it fails halfway. On MySQL,
+// each `call` costs at least two more round trips, which find out whether the procedure has committed.
 #pragma once
 
 #include <cstddef>
@@ -63,7 +68,8 @@ struct StatementResult {
 
 /// Returns the columns of the unique index or primary key that a write violated, in lower case and in the key's order.
 /// An expression such as `lower(email)` counts as the columns in it. The result is empty for any other error, and if
-/// PostgreSQL hides the key because of row-level security or a missing SELECT privilege.
+/// PostgreSQL hides the key because of row-level security or a missing SELECT privilege. If a row violates several
+/// keys, the engine picks one.
 std::vector<std::string> duplicate_columns(const Error& error);
 
 class Executor {

@@ -13,6 +13,14 @@
 //
 // Files are UTF-8 or UTF-16. Line endings become LF, also inside strings. The checksum ignores the encoding, line
 // endings, white space at both ends, and a down section.
+//
+// A timestamp may also be written as in 2024-01-15-1030_users.sql, but keep to one form. A file cannot have savepoints,
+// or commands of psql or sqlite3. On PostgreSQL, `reset search_path` returns to the service's own schema. In a file
+// without a transaction, a `set local` outside a block lasts for the rest of the file.
+//
+// On MySQL, DDL, `call` and `execute` commit even between `begin` and `commit`. Skerry skips `lock tables` around the
+// plain inserts of a dump, and refuses it elsewhere, as it does `set sql_log_bin`. Without a baseline, it also refuses
+// a first file whose `drop table if exists` or `drop database if exists` would remove anything.
 #pragma once
 
 #include <chrono>

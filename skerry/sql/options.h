@@ -46,7 +46,8 @@ struct PostgresOptions {
   std::chrono::milliseconds statement_timeout{30'000};
   /// The server ends a transaction that sends nothing for this long, so that a frozen client loses its locks.
   std::chrono::milliseconds idle_transaction_timeout{30'000};
-  /// A connection that has been idle for this long is pinged before it is used.
+  /// A connection that has been idle for this long is pinged before it is used. On MySQL, a service that only reads
+  /// leaves a server that has become read-only within this time.
   std::chrono::milliseconds health_check_interval{5'000};
   /// A connection is closed when it has been idle for `idle_timeout`, or is idle and older than `max_lifetime`.
   std::chrono::milliseconds idle_timeout{300'000};
@@ -55,7 +56,8 @@ struct PostgresOptions {
   /// assumed to unless a pooler such as PgBouncer is detected. Set it to true for a pooler in session mode.
   std::optional<bool> session_state = std::nullopt;
   /// The time zone of each new connection; if empty, the server's. Only with "UTC" do current_timestamp and now() put
-  /// the same time into a `timestamp` column as a Timestamp argument does.
+  /// the same time into a `timestamp` column as a Timestamp argument does. On MySQL, any other zone is a hazard,
+  /// because it converts no Timestamp. Put `time-zone` into the URL there.
   std::string time_zone = "UTC";
   /// Schemas that are searched after DatabaseOptions::schema, such as "public" for extensions that services share.
   std::vector<std::string> shared_schemas = {};
@@ -79,17 +81,20 @@ struct DatabaseOptions {
   /// The maximum number of rows in one result. A larger result fails with RESOURCE_EXHAUSTED.
   std::size_t max_rows = 100'000;
   /// If not empty, replaces `path`: a libpq URL ("postgres://user:password@host/name"), a mysql:// URL, "sqlite:PATH"
-  /// or a path.
+  /// or a path. On PostgreSQL, PGPASSWORD and ~/.pgpass apply, and `sslcert` and `sslkey` name a client certificate.
   std::string url = {};
   /// PostgreSQL: the schema for the tables, created if it is missing. Ignored if the URL sets a search_path.
-  /// MySQL: the database, created if it is missing. Ignored if the URL names one.
+  /// MySQL: the database, created if it is missing. Ignored if the URL names one. If neither names a schema on
+  /// PostgreSQL, the server's default search path applies.
   std::string schema = {};
   PostgresOptions postgres = {};
   /// Refuses SQL that is valid but seldom meant, instead of logging a warning; see docs/reference/sql.md.
   /// On SQLite, it also gives current_timestamp the text of a Timestamp, so that the two can be compared.
   bool strict = true;
   /// If positive, a call that takes at least this long is logged as a warning, with its SQL but without any values. The
-  /// time includes the wait for a connection, but not a stream's function.
+  /// time includes the wait for a connection, but not a stream's function. A call that fails is logged too. The line
+  /// has the fields `statement` and `duration_ms`. The statement loses its comments, has `?` in place of strings and
+  /// numbers, and is cut at 2,000 bytes.
   std::chrono::milliseconds slow_query_threshold{0};
 };
 

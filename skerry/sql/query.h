@@ -6,6 +6,9 @@
 //   sql::Query query("select name, age from users where age >= :age", sql::named("age", 18));
 //   query.append_if("and name = ?", name).append("order by name limit ?", 20);
 //   auto users = co_await db.query<User>(query.timeout(std::chrono::seconds(2)));
+//
+// A name may occur several times, and beside plain `?`. A parameter without a value fails with INTERNAL. Colons in
+// strings, in comments, in `a::text` and in `a[1:n]` are left alone.
 #pragma once
 
 #include <chrono>

@@ -3,6 +3,8 @@
 // Transaction is the handle passed to the body of Database::transaction. Each statement sees the changes of earlier
 // statements in the transaction. On a server, a failed statement fails the whole transaction, unless it ran inside
 // savepoint().
+//
+// A transaction cannot continue after a statement that was cancelled.
 #pragma once
 
 #include <functional>

@@ -3,6 +3,8 @@
 // Timestamp, Decimal, Uuid (see skerry/base/model.h), dates, arrays and sets as parameters and columns. PostgreSQL has
 // a column type for each; on SQLite, store them in text columns. A described enum is stored as its name, and a duration
 // as a count of its unit, or as an interval. For JSON, see skerry/sql/json.h.
+//
+// SQLite refuses a write that would round a Decimal only if it was built with the pre-update hook, as Debian's is.
 #pragma once
 
 #include <array>

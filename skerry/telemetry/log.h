@@ -10,6 +10,8 @@
 //
 // Keep the message constant and put variable data in the fields. A call formats the line and queues it for a writer
 // thread, so a stalled reader never blocks the service. If the queue is full, the oldest lines are dropped and counted.
+//
+// If the stream is closed or its disk is full, the lines are lost and the program keeps running.
 #pragma once
 
 #include <atomic>

@@ -7,6 +7,8 @@
 //   Span span = Span::start("place order");
 //   span.set("order.id", id);
 //   set_outcome(span, "cancelled", "OUT_OF_STOCK");
+//
+// A service in another language sets these two attributes itself.
 #pragma once
 
 #include <string_view>

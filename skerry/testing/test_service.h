@@ -43,7 +43,9 @@ struct TestServiceOptions {
   std::string start_time = {};
   /// Replaces the server of each named ApiClient (skerry/service/api_client.h) by a handler, which may be called
   /// concurrently and cannot stream its response. The client then needs neither a URL nor a key. The name "*" stands
-  /// for all other clients.
+  /// for all other clients. A handler gets every request with its whole path, such as /v1/charges/c1. For several
+  /// routes, pass the handler() of an http::Routes. The call has no client span, but its timeouts, retries and errors
+  /// work as usual.
   std::map<std::string, http::RouteHandler> apis = {};
 };
 
