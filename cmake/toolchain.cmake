@@ -74,5 +74,6 @@ endif()
 # mold links in a fraction of the default linker's time, and unlike lld it can run GCC's link-time optimisation.
 find_program(SKERRY_MOLD ld.mold)
 if(SKERRY_MOLD AND NOT CMAKE_CROSSCOMPILING)
-  add_link_options(-fuse-ld=mold)
+  # Some versions cannot read the script with which GCC 16 links libatomic, which Skerry does not need.
+  add_link_options(-fuse-ld=mold $<$<CXX_COMPILER_ID:GNU>:-fno-link-libatomic>)
 endif()

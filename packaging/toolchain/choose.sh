@@ -123,6 +123,8 @@ need_gcc() {
   [[ -s $folder/installed.txt ]] || say "there is no g++ 16 or later on PATH, so it comes from conda-forge"
   SKERRY_TOOLCHAIN_GB=2 packaging/toolchain/install.sh "$folder" packaging/toolchain/gcc.txt </dev/null ||
     fail "install GCC 16 or later yourself, or follow the advice above"
+  # Programs find libstdc++ in this folder, but single-file programs must not look there.
+  sed -i 's/%{!static:-rpath/%{!static-libgcc:-rpath/' "$folder"/lib/gcc/*/*/specs
   triple=$(uname -m)-linux-gnu
   mkdir -p "$folder/links"
   for name in gcc g++; do
@@ -190,7 +192,11 @@ compiler_option() {
   if [[ $toolchain != conda && ! $1 =~ ^(lto|static)$ ]] && type -P clang++-22 >/dev/null; then name=clang++-22; fi
   [[ $1 =~ ^(clang|fuzz)$ ]] && name=clang++-22 || name=${SKERRY_CXX:-$name}
   path=$(type -P "$name") || fail "the compiler $name is not on PATH; install it, or use ./dev --toolchain conda"
-  if [[ $name == clang++-22 ]]; then echo "--toolchain=$PWD/cmake/clang.cmake"; else echo "-DCMAKE_CXX_COMPILER=$path"; fi
+  if [[ $name == clang++-22 ]]; then
+    echo "--toolchain=$PWD/cmake/clang.cmake"
+  else
+    echo "-DCMAKE_CXX_COMPILER=$path"
+  fi
 }
 
 # The folder of the glibc that single-file programs are linked against, or nothing for the system's own.

@@ -72,7 +72,8 @@ class ToolchainTest(unittest.TestCase):
     def test_an_old_gcc_is_replaced_by_one_that_uses_the_systems_libraries(self):
         self.program("g++", "echo g++ 12.2.0")
         self.program("fetched")
-        self.program("micromamba", f'{CREATE}; ln -s {self.folder}/fetched "$2/bin/$(uname -m)-conda-linux-gnu-g++"')
+        link = f'ln -s {self.folder}/fetched "$2/bin/$(uname -m)-conda-linux-gnu-g++"'
+        self.program("micromamba", f'{CREATE}; {link}; mkdir -p "$2/lib/gcc/a/16"; : >"$2/lib/gcc/a/16/specs"')
         self.program("ninja", "g++ -c a.cc")
         calls = self.build("debian 12")
         self.assertRegex(calls, "/build/tools/gcc gxx_impl_linux-.*=16")

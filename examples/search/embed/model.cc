@@ -39,7 +39,7 @@ std::vector<std::vector<float>> embed_all(const std::shared_ptr<Ort::Session>& s
 
   // The direction of the mean of a text's tokens.
   std::vector sums(texts.size(), std::vector<float>(size));
-  for (std::size_t row = 0; std::vector<float> & sum : sums) {
+  for (std::size_t row = 0; std::vector<float>& sum : sums) {
     const float* state = outputs[0].GetTensorData<float>() + row * width * size;
     for (std::size_t left = tokens[row++].size(); left > 0; --left) {
       for (float& value : sum) value += *state++;

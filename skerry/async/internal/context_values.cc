@@ -11,7 +11,7 @@ constinit thread_local ContextValues* borrowed_values = nullptr;
 
 }  // namespace
 
-SharedValues::SharedValues(Values values) : copies_(new(allocate_frame(sizeof(Copies))) Copies{std::move(values)}) {}
+SharedValues::SharedValues(Values values) : copies_(new (allocate_frame(sizeof(Copies))) Copies{std::move(values)}) {}
 
 void SharedValues::drop_reference() noexcept {
   // The sole owner can skip the atomic decrement.
