@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <array>
+
 #include "skerry/http/client/send.h"
 #include "skerry/http/uri.h"
 
@@ -15,6 +18,14 @@ bool becomes_get(std::string_view method, int status) {
 }
 
 bool is_same_origin(const Uri& a, const Uri& b) { return a.scheme == b.scheme && a.host == b.host && a.port == b.port; }
+
+/// Whether a header does more than describe the content or the wanted response, as one with an API key does.
+bool may_be_credential(std::string_view name) {
+  static constexpr std::array<std::string_view, 6> kHarmless{"cache-control", "expect",  "idempotency-key",
+                                                             "range",         "trailer", "user-agent"};
+  const bool describes = name.starts_with("accept") || name.starts_with("content-") || name.starts_with("if-");
+  return !describes && !std::ranges::contains(kHarmless, name);
+}
 
 /// Rewrites the request to follow the redirect.
 Result<> redirect(Request& request, bool has_body, const Response& response, const RedirectPolicy& policy) {
@@ -41,9 +52,7 @@ Result<> redirect(Request& request, bool has_body, const Response& response, con
   } else if (!has_body) {
     return refuse("a streamed request body cannot be sent twice");
   }
-  if (!is_same_origin(*from, *to)) {
-    for (const std::string_view name : {"authorization", "cookie", "proxy-authorization"}) request.headers.remove(name);
-  }
+  if (!is_same_origin(*from, *to)) request.headers.remove_if(may_be_credential);
   request.scheme = to->scheme;
   request.authority = to->authority();
   request.target = to->target();

@@ -19,9 +19,10 @@ Task<Response> redirect_or_describe(Request request) {
     co_return std::move(response);
   }
   const std::string body = co_await request.body.read_all(1 << 20);
+  const std::string_view api_key = request.headers.get("x-api-key").value_or("-");
   co_return text(fmt::format("{} {} {} type={} key={}", request.method, request.target, body,
                              request.headers.get("content-type").value_or("-"),
-                             request.headers.get("authorization").value_or("-")));
+                             request.headers.get("authorization").value_or(api_key)));
 }
 
 Task<std::string> follow(Client& client, Request request) {
@@ -33,6 +34,7 @@ Task<std::string> follow(Client& client, Request request) {
 Request with_fields(Request request) {
   request.headers.add_validated("content-type", "text/plain");
   request.headers.add_validated("authorization", "secret");
+  request.headers.add_validated("x-api-key", "other secret");
   return request;
 }
 
