@@ -75,7 +75,7 @@ Task<Validators> validators_of(const OpenFile* file, bool is_page) {
   const struct stat& status = file->status;
   const bool may_be_fixed = status.st_mtim.tv_nsec == 0;
   const bool is_small = static_cast<std::uint64_t>(status.st_size) <= (is_page ? kMaxSummedPageBytes : kSmallFileBytes);
-  const bool uses_inode = status.st_mtim.tv_sec < kFirstRealTime || (may_be_fixed && is_page && !is_small);
+  const bool uses_inode = status.st_mtim.tv_sec < kFirstRealTime || (may_be_fixed && !is_small);
   const timespec& modified = uses_inode ? status.st_ctim : status.st_mtim;
   std::string tag = fmt::format("\"{:x}.{:x}-{:x}", modified.tv_sec, modified.tv_nsec, status.st_size);
   if (uses_inode) {

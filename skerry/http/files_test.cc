@@ -76,7 +76,8 @@ TEST_F(Files, tells_apart_versions_whose_time_a_build_has_fixed) {
   const std::tuple<std::string, std::size_t, time_t> cases[] = {{"index.html", 2, 1},
                                                                 {"index.html", 200'000, 1'700'000'000},
                                                                 {"index.html", 300'000, 1'700'000'000},
-                                                                {"worker.js", 2, 1'700'000'000}};
+                                                                {"worker.js", 2, 1'700'000'000},
+                                                                {"worker.js", 40'000, 1'700'000'000}};
   for (const auto& [name, size, time] : cases) {
     release(name, std::string(size, '1'), time);
     const std::string tag = header(send_request(routes_, "GET", "/f/" + name), "etag");
