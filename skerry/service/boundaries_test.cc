@@ -497,5 +497,13 @@ TEST(MethodField, is_found_in_forms_and_json_however_it_is_spelled) {
   EXPECT_EQ(named("text/plain", "_method=put"), "");
 }
 
+TEST(MethodField, in_a_compressed_form_may_be_any_method) {
+  http::RequestHead head;
+  head.headers.add_validated("content-encoding", "gzip");
+  EXPECT_TRUE(http::internal::methods_in_fields(head, "\x1f\x8b").contains("*"));
+  head.headers.add_validated("content-type", "image/png");
+  EXPECT_TRUE(http::internal::methods_in_fields(head, "\x1f\x8b").empty());
+}
+
 }  // namespace
 }  // namespace skerry

@@ -100,6 +100,15 @@ FieldSyntaxes field_syntaxes(const Headers& headers) {
   return syntaxes;
 }
 
+// Express and others inflate a body before they look for the field.
+bool is_encoded(const Headers& headers) {
+  bool encoded = false;
+  for (const auto [name, value] : headers) {
+    encoded |= reads_as_header(name, "content-encoding") && !equals_ignoring_case(value, "identity");
+  }
+  return encoded;
+}
+
 }  // namespace
 
 bool body_may_name_method(const Headers& headers) {
@@ -111,6 +120,7 @@ std::set<std::string> methods_in_fields(const RequestHead& request, std::string_
   NamedMethods methods;
   read_form_methods(request.query(), methods);
   const FieldSyntaxes syntaxes = field_syntaxes(request.headers);
+  if (!body.empty() && (syntaxes.form || syntaxes.json) && is_encoded(request.headers)) methods.emplace(kAnyMethod);
   if (syntaxes.form) read_form_methods(body, methods);
   if (syntaxes.multipart) read_multipart_methods(body, methods);
   if (syntaxes.json) read_json_methods(body, methods);
