@@ -20,9 +20,10 @@ bool becomes_get(std::string_view method, int status) {
 bool is_same_origin(const Uri& a, const Uri& b) { return a.scheme == b.scheme && a.host == b.host && a.port == b.port; }
 
 /// Whether a header does more than describe the content or the wanted response, as one with an API key does.
-bool may_be_credential(std::string_view name) {
+bool may_be_credential(Headers::Field header) {
   static constexpr std::array<std::string_view, 6> kHarmless{"cache-control", "expect",  "idempotency-key",
                                                              "range",         "trailer", "user-agent"};
+  const std::string_view name = header.name;
   const bool describes = name.starts_with("accept") || name.starts_with("content-") || name.starts_with("if-");
   return !describes && !std::ranges::contains(kHarmless, name);
 }
