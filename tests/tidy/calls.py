@@ -97,8 +97,9 @@ def check_banned_calls(tree):
         for rule in RULES:
             if file.path.startswith(rule.allowed) or not obeys(file, rule):
                 continue
+            search = re.compile(rule.pattern).search
             for number, line in enumerate(file.lines if rule.sees_literals else code_of(file), 1):
-                if re.search(rule.pattern, line) and not file.allows(number, rule.name):
+                if search(line) and not file.allows(number, rule.name):
                     yield Problem(file.path, number, f"{rule.name}: {rule.instead}")
 
 
