@@ -52,10 +52,8 @@ void a_channel_owns_its_values() {
   Channel<Pinned> pinned(1);
 }
 
-#if __clang_major__ >= 23
-// This compiler gives its reason for a failed constraint as an error of its own.
-// expected-error@*:* 0-3 {{call to deleted constructor}}
-#endif
+// With libstdc++'s concepts, clang also gives its reason for these three failed constraints as errors of their own.
+// expected-error@*:* 3 {{call to deleted constructor}}
 
 void what_many_get_can_be_copied() {
   // expected-note@*:* {{because 'std::unique_ptr<int>' does not satisfy 'copyable'}}
