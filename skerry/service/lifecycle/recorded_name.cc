@@ -13,8 +13,8 @@ Result<> check_recorded_name(const std::string& file, const std::string& name) {
   if (recorded) {
     if (*recorded == name) return {};
     return fail(Error::failed_precondition(
-        "the service has stored its data as {0}, and would not find it as {1}; to keep it, add `SKERRY_DATA_NAME: {0}` "
-        "to its `env`, or to start afresh, delete {2}",
+        "the service has stored its data as {0}, and would not find it as {1}; if this is the right program, add "
+        "`SKERRY_DATA_NAME: {0}` to its `env` to keep the data, or delete {2} to start afresh",
         *recorded, name, file));
   }
   if (recorded.error().code() != Code::kNotFound) return fail(std::move(recorded));

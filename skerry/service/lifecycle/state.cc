@@ -812,8 +812,10 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
     admin_.prepare_for_start(*telemetry_, compute_.load_time + start_allowance_);
     co_await listen_as_admin();
   }
-  if (const std::string file = variable("SKERRY_NAME_FILE").value_or(""); !file.empty())
-    co_await blocking([&] { return check_recorded_name(file, data_name_); });
+  if (const std::string file = variable("SKERRY_NAME_FILE").value_or(""); !file.empty()) {
+    Result<> same = co_await blocking([&] { return check_recorded_name(file, data_name_); }).result();
+    if (!same) co_await std::move(same).error().annotate("the program registers as " + name_);
+  }
   if (configuration_ != nullptr) {
     co_await runtime_settings_.follow(*configuration_, data_name_, telemetry_->logger(), database_.get(),
                                       database_options_);
