@@ -40,6 +40,13 @@ Task<> call_locally(bool is_plain) {
   co_await grpc::make_client<testing::EchoService>(grpc::local_channel(dispatcher))->Echo(request);
 }
 
+// Another server's 401 reaches the client only if the handler makes it its own.
+template <class T>
+Task<> as_own_error(Task<T> call) {
+  const Result<T> answer = co_await std::move(call).result();
+  if (!answer) co_await Error(answer.error().code(), "refused");
+}
+
 class Idempotent : public ::testing::Test {
  protected:
   /// Runs `body` with two instances that share a database.
@@ -70,12 +77,12 @@ class Idempotent : public ::testing::Test {
     if (order == "busy") co_return retry_after(1s, Error::unavailable("the bank is closed"));
     if (order.ends_with("deny")) co_return Error::permission_denied("not yours");
     Client client;
-    if (order == "pass on") co_await get_json<std::string>(client, "http://" + partner);
+    if (order == "pass on") co_await as_own_error(get_json<std::string>(client, "http://" + partner));
     if (order == "relay") co_return co_await client.get("http://" + partner);
     if (order == "grpc in a child") {
       const auto echo = grpc::make_client<testing::EchoService>(grpc::Channel::create(partner));
       co_await with_scope([&](Scope& scope) -> Task<> {
-        scope.go([&]() -> Task<> { co_await echo->Echo({}); });
+        scope.go([&]() -> Task<> { co_await as_own_error(echo->Echo({})); });
         co_return;
       });
     }

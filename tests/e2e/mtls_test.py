@@ -102,8 +102,12 @@ class Policies(unittest.TestCase):
         self.assertEqual(refused.status, 403)
         self.assertIn("no policy allows spiffe://skerry.local/service/gateway to call GET /name",
                       refused.error["message"])
-        self.assertIn("service/lazy to call POST /skerry.testing.EchoService/Echo",
-                      self.project.request("GET", "/grpc").error["message"])
+        # A missing policy between two services is not the client's fault, so only the log has the cause.
+        passed_on = self.project.request("GET", "/grpc")
+        self.assertEqual(passed_on.status, 500)
+        self.assertNotIn("policy", passed_on.error["message"])
+        wait_until("the cause is logged",
+                   lambda: "service/lazy to call POST /skerry.testing.EchoService/Echo" in self.project.output())
         self.assertEqual(self.project.call("echo", "relay", "/ready").status, 200)
 
     def test_an_event_arrives_under_any_source_from_a_service_that_may_not_call(self) -> None:
