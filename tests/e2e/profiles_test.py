@@ -199,7 +199,10 @@ class Page(System):
 
             page.go_to(system.endpoints["dashboard"] + "/#/profiles?service=hungry&version=%3Cb%3E2&base_version=1")
             page.wait_for_text("Largest changes")
-            self.assertEqual(page.count('.flame-more-2[aria-label*="convert_currency"]'), 1)
+            # The first requests run before the route moves to a spare worker. If sampled, they add a box.
+            added = '[aria-label*="convert_currency"]'
+            self.assertIn(page.count(".flame " + added), (1, 2))
+            self.assertEqual(page.count(".flame-more-2" + added), page.count(".flame " + added))
             self.keep_picture(page, "profiles-compared")
 
             page.go_to(system.endpoints["dashboard"] + "/#/profiles?service=gateway&kind=heap")
