@@ -32,7 +32,7 @@ std::string_view owner_of(std::string_view name, std::string_view file) {
                             !file.contains("/examples/") && !file.contains("/tests/");
   if (name.starts_with("skerry::") || is_in_skerry) return "skerry";
   const bool is_installed = file.starts_with("/usr/include/") || file.starts_with("/usr/local/include/") ||
-                            file.contains("include/c++/") || file.contains(".pb.");
+                            file.contains("include/c++/") || file.contains("libstdc++-v3/") || file.contains(".pb.");
   return file.empty() || is_installed || name.starts_with("std::") ? "library" : kServiceOwner;
 }
 

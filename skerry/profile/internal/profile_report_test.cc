@@ -40,6 +40,7 @@ TEST(ProfileReport, names_the_call_by_which_the_service_reached_a_library) {
   EXPECT_EQ(to_json(report.top.at(0).called_from),
             R"({"name":"rank","file":"src/rank.cc","line":2,"owner":"service"})");
   EXPECT_FALSE(report_of(fixtures::made_up({{"main;skerry::wait", 1}}), nullptr, {}).top.at(0).called_from);
+  EXPECT_FALSE(report_of(fixtures::made_up({{"libstdc++-v3/thread;skerry::wait", 1}}), nullptr, {}).top[0].called_from);
   EXPECT_EQ(report.flame->functions.at(2).owner, "skerry");
   EXPECT_EQ(report.flame->functions.at(3).owner, "library");
 }
