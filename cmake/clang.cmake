@@ -6,3 +6,7 @@ cmake_path(GET skerry_libgcc PARENT_PATH skerry_gcc_folder)
 cmake_path(NORMAL_PATH skerry_gcc_folder)
 set(CMAKE_CXX_FLAGS_INIT --gcc-install-dir=${skerry_gcc_folder})
 set(CMAKE_BUILD_RPATH ${skerry_gcc_folder})
+# Clang then takes that GCC's linker too, and conda-forge's would look for the system's libraries in a root of its own.
+foreach(skerry_kind EXE MODULE SHARED)
+  set(CMAKE_${skerry_kind}_LINKER_FLAGS_INIT --sysroot=/)
+endforeach()

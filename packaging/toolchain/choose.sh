@@ -119,12 +119,16 @@ need_tools() {
 # conda-forge's GCC has a C library of its own, so scripts point it at the system's, where the other libraries are.
 need_gcc() {
   is_new_enough g++ 16 && return
-  local folder=$PWD/build/tools/gcc triple name
+  local folder=$PWD/build/tools/gcc triple name runtime
   [[ -s $folder/installed.txt ]] || say "there is no g++ 16 or later on PATH, so it comes from conda-forge"
   SKERRY_TOOLCHAIN_GB=2 packaging/toolchain/install.sh "$folder" packaging/toolchain/gcc.txt </dev/null ||
     fail "install GCC 16 or later yourself, or follow the advice above"
-  # Programs find libstdc++ in this folder, but single-file programs must not look there.
-  sed -i 's/%{!static:-rpath/%{!static-libgcc:-rpath/' "$folder"/lib/gcc/*/*/specs
+  # Programs look for GCC's libraries in a folder without others, such as conda-forge's zlib. Single files look nowhere.
+  runtime=$(echo "$folder"/lib/gcc/*/*)
+  if grep -q '%{!static:-rpath' "$runtime/specs"; then
+    ln -sf "$folder"/lib/lib{{a,l,t,ub}san,atomic}.so.* "$runtime"
+    sed -i "s|%{!static:-rpath [^}]*}|%{!static-libgcc:-rpath $runtime}|" "$runtime/specs"
+  fi
   triple=$(uname -m)-linux-gnu
   mkdir -p "$folder/links"
   for name in gcc g++; do
