@@ -150,12 +150,21 @@ function(skerry_syntax_test name source)
     set(CMAKE_CXX_COMPILER_LAUNCHER "")
   endif()
   cmake_path(GET source STEM stem)
+  separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
+  # This Ninja target generates headers without compiling the test program.
+  set(needs cmake_object_order_depends_target_${name}_test)
+  # Reading the headers would be most of the work. A file that is included first must also come before them.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT "-include" IN_LIST ARGN)
+    skerry_choose_headers(set)
+    list(APPEND needs skerry_${set}_test_pch)
+    list(APPEND flags -fPIC -Xclang -include-pch
+      -Xclang ${PROJECT_BINARY_DIR}/CMakeFiles/skerry_${set}_test_pch.dir/cmake_pch.hxx.pch)
+  endif()
   add_test(NAME ${name}_test.${source} COMMAND_EXPAND_LISTS
     COMMAND ${SKERRY_IN_BACKGROUND} ${CMAKE_CXX_COMPILER_LAUNCHER} ${CMAKE_CXX_COMPILER} -std=c++23 -Wall -Werror
-      -fsyntax-only -MD -MF ${name}_${stem}.d ${ARGN}
+      -fsyntax-only -MD -MF ${name}_${stem}.d ${flags} ${ARGN}
       "-I$<JOIN:$<TARGET_PROPERTY:${name}_test,INCLUDE_DIRECTORIES>,;-I>" ${CMAKE_CURRENT_SOURCE_DIR}/${source})
-  # This Ninja target generates headers without compiling the test program.
-  set_tests_properties(${name}_test.${source} PROPERTIES SKERRY_NEEDS cmake_object_order_depends_target_${name}_test)
+  set_tests_properties(${name}_test.${source} PROPERTIES SKERRY_NEEDS "${needs}")
 endfunction()
 
 function(skerry_misuse_test name)

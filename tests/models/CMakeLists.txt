@@ -1,7 +1,8 @@
 # What the compiler says about a program's structs. Sanitizers would add nothing to it.
 if(NOT SKERRY_SANITIZE)
+  separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
   add_test(NAME models.compile_test.py COMMAND_EXPAND_LISTS
-    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/compile_test.py ${CMAKE_CXX_COMPILER}
+    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/compile_test.py ${CMAKE_CXX_COMPILER} ${flags}
       "-I$<JOIN:$<TARGET_PROPERTY:skerry_base,INCLUDE_DIRECTORIES>,;-I>")
 endif()
 
