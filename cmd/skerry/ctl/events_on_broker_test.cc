@@ -233,7 +233,7 @@ TEST_F(EventsOnBroker, an_event_has_one_letter_which_the_replay_that_handles_it_
         [&]() -> Task<> {
           co_await order->publish(Paid{}, "k", {.topic = "orders"});
           co_await until_letters(1, 1);
-          co_await until([this]() -> Task<bool> { co_return !(co_await admin_->committed("order")).empty(); });
+          co_await until_committed(1);
           co_await order->replays().start("orders", "order", {});
           co_await until_letters(2, 1);
           healed = true;
@@ -457,7 +457,7 @@ TEST_F(EventsOnBroker, a_redrive_runs_on_the_instance_that_has_its_key_after_par
         [&]() -> Task<> {
           co_await until_members(2);
           co_await one->publish(Paid{}, key, {.topic = "orders"});
-          co_await until([this]() -> Task<bool> { co_return !(co_await admin_->committed("order")).empty(); });
+          co_await until_committed(1);
           healed = true;
           co_await admin_->add_partitions("orders", 2);
           const auto bank = co_await bus("bank");
