@@ -41,7 +41,7 @@ jit = off
 plan_cache_mode = force_generic_plan
 update_process_title = off
 log_min_messages = fatal
-max_files_per_process = 64
+max_files_per_process = 128
 )";
 constexpr int kFirstVersionWithIoWorkers = 18;
 
