@@ -13,7 +13,7 @@ option(SKERRY_INSTALL "Add the install rules" ${PROJECT_IS_TOP_LEVEL})
 set(is_reference_build OFF)
 cmake_host_system_information(RESULT system QUERY DISTRIB_ID DISTRIB_VERSION_ID)
 if(PROJECT_IS_TOP_LEVEL AND NOT DEFINED ENV{SKERRY_TOOLCHAIN_DIR}
-  AND "${system};${CMAKE_CXX_COMPILER_ID};${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^debian;12;(GNU;16|Clang;22)[.]")
+  AND "${system};${CMAKE_CXX_COMPILER_ID};${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^debian;12;Clang;22[.]")
   set(is_reference_build ON)
 endif()
 option(SKERRY_WARNINGS_AS_ERRORS "Compile Skerry with -Werror" ${is_reference_build})
