@@ -89,7 +89,7 @@ class Compile(unittest.TestCase):
 
     def test_a_dropped_error_is_a_warning(self) -> None:
         text = 'skerry::Error own(); void f() { skerry::Error::permission_denied("no"); own(); }'
-        self.assertEqual(compile_program(["base/error.h"], text).stderr.count("[-Wunused-result]"), 2)
+        self.assertEqual(compile_program(["base/error.h"], text).stderr.count("warning: ignoring return"), 2)
 
     def test_a_task_that_is_stored_and_never_awaited_is_a_warning(self) -> None:
         text = """skerry::Task<> save();
@@ -105,7 +105,7 @@ class Compile(unittest.TestCase):
               (void)check();
             }"""
         result = compile_program(["base/result.h"], text)
-        self.assertEqual(result.stderr.count("[-Wunused-result]"), 2, result.stderr)
+        self.assertEqual(result.stderr.count("warning: ignoring return"), 2, result.stderr)
 
     def test_without_the_model_header_its_names_belong_to_the_program(self) -> None:
         names = ("Uuid", "Date", "Timestamp", "Decimal", "Blob", "Patch", "Mapping", "FieldError", "FieldRules",
