@@ -169,7 +169,9 @@ class ToolchainTest(unittest.TestCase):
         (kit / "share/skerry/skerry_gdb.py").touch()
         self.assertIn("incomplete", shell("sh", "kit/setup.sh").stderr)
         shutil.copy(kit / "skerry_gdb.py", kit / "share/skerry")
-        self.program("micromamba", f'{CREATE}; mkdir -p "$2/include/curl"; : >"$2/include/omp.h"')
+        gcc = "lib/gcc/x86_64-conda-linux-gnu/16"
+        folders = f"include/curl {gcc} x86_64-conda-linux-gnu/sysroot/usr/include/sys"
+        self.program("micromamba", f'{CREATE}; cd "$2"; mkdir -p {folders}; : >include/omp.h; : >{gcc}/builtin.specs')
         self.assertIn("ready", shell("sh", "kit/setup.sh").stdout)
         self.assertEqual([path.name for path in kit.glob("toolchain/include/*")], ["omp.h"])
         for name in filter(shutil.which, ("sh", "bash", "zsh", "fish")):
