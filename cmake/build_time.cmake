@@ -8,8 +8,8 @@ set(SKERRY_HEADERS_standard
   <algorithm> <atomic> <charconv> <chrono> <cmath> <coroutine> <cstdint> <deque> <expected> <filesystem> <functional>
   <map> <memory> <mutex> <optional> <set> <span> <string> <string_view> <thread> <unordered_map> <utility> <variant>
   <vector> <fmt/core.h>)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  list(APPEND SKERRY_HEADERS_standard ${CMAKE_CURRENT_LIST_DIR}/without_std_format.h)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_NAME STREQUAL "skerry")
+  list(APPEND SKERRY_HEADERS_standard <cmake/without_std_format.h>)
 endif()
 set(SKERRY_HEADERS_network ${SKERRY_HEADERS_standard}
   <fstream> <random> <ranges> <unordered_set> <boost/json/value.hpp> <fmt/format.h> <fmt/ranges.h>
@@ -54,7 +54,6 @@ endfunction()
 
 # Writes the sum by which ccache knows the precompiled header of `target`: that of all headers which it holds.
 function(skerry_sum_pch target)
-  list(TRANSFORM ARGN REPLACE "^/.*" "<\\0>")
   list(TRANSFORM ARGN PREPEND "#include ")
   list(JOIN ARGN "\n" source)
   set(folder ${PROJECT_BINARY_DIR}/CMakeFiles/${target}.dir)
