@@ -8,7 +8,7 @@ set(SKERRY_HEADERS_standard
   <algorithm> <atomic> <charconv> <chrono> <cmath> <coroutine> <cstdint> <deque> <expected> <filesystem> <functional>
   <map> <memory> <mutex> <optional> <set> <span> <string> <string_view> <thread> <unordered_map> <utility> <variant>
   <vector> <fmt/core.h>)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_NAME STREQUAL "skerry")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   list(APPEND SKERRY_HEADERS_standard <cmake/without_std_format.h>)
 endif()
 set(SKERRY_HEADERS_network ${SKERRY_HEADERS_standard}
