@@ -134,6 +134,11 @@ function(skerry_share_headers target)
     target_compile_options(${target} PRIVATE ${SKERRY_RARELY_RUN_OPTION})
   endif()
   target_precompile_headers(${target} REUSE_FROM skerry_${set}_pch)
+  # GCC takes a precompiled header only with the same macros. Otherwise it reads the headers, and must find them.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    target_compile_definitions(${target} PRIVATE $<TARGET_PROPERTY:skerry_${set}_pch,COMPILE_DEFINITIONS>)
+    target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
+  endif()
 endfunction()
 
 # With SKERRY_UNITY_BUILD, compiles `size` files of a target as one; generated ones, which have absolute paths, alone.
