@@ -3,6 +3,7 @@
 // Tests HealthBoard against real servers.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <atomic>
 
 #include "platform/dashboard/api/health.h"

@@ -71,7 +71,6 @@ Result<> append_message_frame(std::string& out, const google::protobuf::Message&
   }
   const std::size_t start = out.size();
   const std::size_t size = start + kMessagePrefixBytes + length;
-  // libstdc++ 12 may pass the callback a larger size than requested.
   out.resize_and_overwrite(size, [&](char* bytes, std::size_t) {
     char* end = std::ranges::copy(message_prefix(false, length), bytes + start).out;
     end = reinterpret_cast<char*>(message.SerializeWithCachedSizesToArray(reinterpret_cast<std::uint8_t*>(end)));
