@@ -121,6 +121,7 @@ struct Compilation {
 
   bool is_system_header(std::string_view file) const {
     return file.contains("/usr/include/") || file.contains("/usr/local/include/") || file.contains("/include/c++/") ||
+           file.contains("/lib/gcc/") ||
            std::ranges::any_of(system_folders, [&](const std::string& folder) { return file.starts_with(folder); });
   }
 

@@ -82,6 +82,12 @@ class ReadingTest(FolderTest):
         self.write({"a.h": macros, "b.cc": "Task<> f() { use(a && AWAIT(b())); }"})
         self.assertIn("b.cc:1: error", self.run_for({1}, CHECK, "b.cc", "a.h"))
 
+    def test_the_macros_of_the_compilers_own_headers_do_not_count(self):
+        # For C, GCC's stddef.h defines unreachable().
+        code = "Task<int> f() { co_await g(); std::unreachable(); }"
+        self.write({"a.cc": f"#include <stddef.h>\n#ifdef LATER\n{code}\n#endif\n"})
+        self.run_for({0}, CHECK, "--", GCC, "-MD", "-c", "a.cc", "-o", "a.o")
+
     def test_a_dropped_result_is_refused(self):
         self.expect("Task<> f() { CODE }", ["co_await db->save(a).result();", "if (a) co_await save().result();"],
                     ["(void)co_await save().result();", "auto r = co_await save().result();", "co_await save();"])
