@@ -228,18 +228,17 @@ TEST_F(EventsOnBroker, an_event_has_one_letter_which_the_replay_that_handles_it_
         co_return letters.size() == listed;
       });
     };
-    co_await beside(
-        [&] { return order->run(); },
-        [&]() -> Task<> {
-          co_await order->publish(Paid{}, "k", {.topic = "orders"});
-          co_await until_letters(1, 1);
-          co_await until_committed(1);
-          co_await order->replays().start("orders", "order", {});
-          co_await until_letters(2, 1);
-          healed = true;
-          co_await order->replays().start("orders", "order", {});
-          co_await until_letters(2, 0);
-        });
+    co_await beside([&] { return order->run(); },
+                    [&]() -> Task<> {
+                      co_await order->publish(Paid{}, "k", {.topic = "orders"});
+                      co_await until_letters(1, 1);
+                      co_await until_committed(1);
+                      co_await order->replays().start("orders", "order", {});
+                      co_await until_letters(2, 1);
+                      healed = true;
+                      co_await order->replays().start("orders", "order", {});
+                      co_await until_letters(2, 0);
+                    });
   });
 }
 
@@ -452,20 +451,19 @@ TEST_F(EventsOnBroker, a_redrive_runs_on_the_instance_that_has_its_key_after_par
         handled_by.push_back(member);
       });
     }
-    co_await beside(
-        [&] { return race(one->run(), two->run()); },
-        [&]() -> Task<> {
-          co_await until_members(2);
-          co_await one->publish(Paid{}, key, {.topic = "orders"});
-          co_await until_committed(1);
-          healed = true;
-          co_await admin_->add_partitions("orders", 2);
-          const auto bank = co_await bus("bank");
-          co_await bank->publish(Paid{}, key, {.topic = "orders"});
-          co_await until([&] { return !handled_by.empty(); });
-          co_await bank->dead_letters().redrive("orders", "order", kOutOfOrder);
-          co_await until([&] { return handled_by.size() >= 2; });
-        });
+    co_await beside([&] { return race(one->run(), two->run()); },
+                    [&]() -> Task<> {
+                      co_await until_members(2);
+                      co_await one->publish(Paid{}, key, {.topic = "orders"});
+                      co_await until_committed(1);
+                      healed = true;
+                      co_await admin_->add_partitions("orders", 2);
+                      const auto bank = co_await bus("bank");
+                      co_await bank->publish(Paid{}, key, {.topic = "orders"});
+                      co_await until([&] { return !handled_by.empty(); });
+                      co_await bank->dead_letters().redrive("orders", "order", kOutOfOrder);
+                      co_await until([&] { return handled_by.size() >= 2; });
+                    });
     EXPECT_EQ(handled_by.at(0), handled_by.at(1));
   });
 }
