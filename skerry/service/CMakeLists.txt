@@ -6,7 +6,6 @@ skerry_library(service
        lifecycle/host_tls_client.cc
        lifecycle/identity_screen.cc lifecycle/start_report.cc lifecycle/submissions.cc compute.cc shards.cc
        lifecycle/admin_port.cc lifecycle/late_start.cc lifecycle/leader.cc lifecycle/own_slot.cc
-     
        lifecycle/recorded_name.cc
        ${CMAKE_CURRENT_SOURCE_DIR}/api_client.cc ${CMAKE_CURRENT_SOURCE_DIR}/database.cc
        ${CMAKE_CURRENT_SOURCE_DIR}/internal/service_jobs.cc

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/service/lifecycle/recorded_name.h"
 
+#include "skerry/base/internal/read_file.h"
 #include "skerry/disk/internal/replace_file.h"
-#include "skerry/disk/posix_disk.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::internal {
 
 Result<> check_recorded_name(const std::string& file, const std::string& name) {
   constexpr std::size_t kMaxRecordedNameBytes = 4096;
-  Result<std::string> recorded = disk::PosixDisk().read(file, 0, kMaxRecordedNameBytes);
+  Result<std::string> recorded = read_file(file, kMaxRecordedNameBytes);
   if (recorded) {
     if (*recorded == name) return {};
     return fail(Error::failed_precondition(
