@@ -190,7 +190,7 @@ need_packages() {
 }
 
 # compiler_option PRESET: tells CMake the compiler. What is shipped or measured is built by GCC. The other builds use
-# clang on GCC's libstdc++ where it is installed, because GCC takes twice as long for the tests (docs/adr/0007).
+# clang on GCC's libstdc++ where it is installed, because GCC compiles more slowly (docs/adr/0007).
 compiler_option() {
   local name=g++ path
   if [[ $toolchain != conda && ! $1 =~ ^(lto|static)$ ]] && type -P clang++-22 >/dev/null; then name=clang++-22; fi
