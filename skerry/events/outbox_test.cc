@@ -41,8 +41,7 @@ TEST_F(OutboxTest, relays_committed_events_immediately_and_deletes_them) {
       for (int i = 0; i < 5; ++i) {
         co_await user.publish(std::to_string(i), "k");
         // The sweep runs hourly, so only the commit can have woken the relay.
-        co_await eventually([&] { return kafka.records.size() == static_cast<std::size_t>(i) + 1; },
-                            {.poll_interval = 0ms});
+        co_await eventually([&] { return kafka.records.size() == static_cast<std::size_t>(i) + 1; });
       }
       co_await until_empty(user);
     });
@@ -148,7 +147,7 @@ TEST_F(OutboxTest, rejected_event_blocks_only_its_own_key) {
       co_await user.publish("1", "bad");
       co_await user.publish("2", "bad");
       for (int i = 0; i < 10; ++i) co_await user.publish("fine", "good" + std::to_string(i));
-      co_await eventually([&] { return kafka.records.size() == 10; }, {.poll_interval = 0ms});
+      co_await eventually([&] { return kafka.records.size() == 10; });
       const auto rows = co_await user.rows();
       EXPECT_GE(rows, 2);
       kafka.refused_keys.clear();
@@ -167,18 +166,17 @@ TEST_F(OutboxTest, sends_other_keys_while_one_is_unacknowledged) {
     const auto send = [&](kafka::Record record) {
       return record.key == "stuck" ? stuck.send()(std::move(record)) : kafka.send()(std::move(record));
     };
-    const Result<> cancelled =
-        co_await with_scope([&](Scope& scope) -> Task<> {
-          scope.go([&] { return user.outbox->relay(send); });
-          co_await user.publish("1", "stuck");
-          co_await eventually([&] { return stuck.under_way.size() == 1; }, {.poll_interval = 0ms});
-          co_await user.publish("2", "stuck");
-          for (int i = 0; i < 5; ++i) co_await user.publish("fine", "good");
-          co_await eventually([&] { return kafka.records.size() == 5; }, {.poll_interval = 0ms});
-          stuck.silent = false;
-          co_await until_empty(user);
-          scope.cancel();
-        }).result();
+    const Result<> cancelled = co_await with_scope([&](Scope& scope) -> Task<> {
+                                 scope.go([&] { return user.outbox->relay(send); });
+                                 co_await user.publish("1", "stuck");
+                                 co_await eventually([&] { return stuck.under_way.size() == 1; });
+                                 co_await user.publish("2", "stuck");
+                                 for (int i = 0; i < 5; ++i) co_await user.publish("fine", "good");
+                                 co_await eventually([&] { return kafka.records.size() == 5; });
+                                 stuck.silent = false;
+                                 co_await until_empty(user);
+                                 scope.cancel();
+                               }).result();
     EXPECT_EQ(stuck.texts("stuck"), (Texts{"1", "2"}));
   });
 }

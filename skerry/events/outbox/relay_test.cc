@@ -168,7 +168,7 @@ TEST_F(OutboxRelayTest, keeps_lease_while_busy) {
     slow.silent = true;
     co_await holder.publish("x", "k");
     co_await relaying(holder, slow, [&]() -> Task<> {
-      co_await eventually([&] { return slow.under_way.size() == 1; }, {.poll_interval = 0ms});
+      co_await eventually([&] { return slow.under_way.size() == 1; });
       std::set<std::int64_t> ends;
       while (ends.size() < 4) {
         const auto end = co_await holder.database->one<std::int64_t>(

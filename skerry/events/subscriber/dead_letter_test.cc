@@ -153,8 +153,7 @@ TEST_F(SubscriberDeadLetterTest, counts_attempts_across_crashes) {
     });
     bench.publish("poison", "a");
     for (int death = 1; death <= 3; ++death) {
-      co_await bench.with_dying_member(
-          [&] { return eventually([&] { return calls == death; }, {.poll_interval = 0ms}); });
+      co_await bench.with_dying_member([&] { return eventually([&] { return calls == death; }); });
     }
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     EXPECT_EQ(calls, 3);
@@ -270,8 +269,7 @@ TEST_F(SubscriberDeadLetterTest, preserves_version_order_for_held_key) {
     });
     // 4 is parked despite the held key and dead-lettered when due. The duplicate 2 adds no dead letter.
     for (const std::int64_t version : {1, 2, 4, 2, 3}) publish_version(bench, version);
-    co_await bench.with_member(
-        [&] { return eventually([&] { return bench.buried.size() == 4; }, {.poll_interval = 0ms}); });
+    co_await bench.with_member([&] { return eventually([&] { return bench.buried.size() == 4; }); });
     EXPECT_EQ(bench.count("parked"), 1);
     EXPECT_EQ(bench.count("stale"), 1);
     for (std::size_t at = 0; at < 4; ++at) {
@@ -305,8 +303,7 @@ TEST_F(SubscriberDeadLetterTest, holds_key_even_after_aggregate_version_is_prune
     EXPECT_EQ(forgotten, 1);
     healed = true;
     publish_version(bench, 2);
-    co_await bench.with_member(
-        [&] { return eventually([&] { return bench.buried.size() == 2; }, {.poll_interval = 0ms}); });
+    co_await bench.with_member([&] { return eventually([&] { return bench.buried.size() == 2; }); });
     EXPECT_EQ(letter(bench, 1).death.reason, DeadReason::kHeld);
     for (std::size_t at = 0; at < 2; ++at) bench.kafka.append(redriven(letter(bench, at)));
     publish_version(bench, 3);

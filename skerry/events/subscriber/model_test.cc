@@ -119,8 +119,7 @@ class SubscriberModelTest : public testing::EventsTest {
       co_await live(bench, random);
     }
     bench.kafka.fail_commits(0, Code::kUnavailable, false);
-    co_await bench.with_member(
-        [&] { return eventually([&bench] { return all_is_done(bench); }, {.poll_interval = 0ms}); });
+    co_await bench.with_member([&] { return eventually([&bench] { return all_is_done(bench); }); });
     co_await verify(bench, seed);
   }
 

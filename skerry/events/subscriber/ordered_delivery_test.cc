@@ -44,7 +44,7 @@ TEST_F(SubscriberOrderingTest, parks_early_events_until_the_gap_is_filled) {
       EXPECT_EQ(nothing, Texts());
       EXPECT_EQ(bench.count("parked"), 3);
       publish_versions(bench, {1});
-      co_await eventually([&] { return bench.count("handled") == 4; }, {.poll_interval = 0ms});
+      co_await eventually([&] { return bench.count("handled") == 4; });
     });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"1", "2", "3", "4"}));
@@ -60,8 +60,7 @@ TEST_F(SubscriberOrderingTest, parked_events_survive_crash_and_another_member_re
     co_await bench.with_dying_member(
         [&] { return eventually([&] { return bench.count("parked") == 2; }, {.poll_interval = 0ms}); });
     publish_versions(bench, {1});
-    co_await bench.with_member(
-        [&] { return eventually([&] { return bench.count("handled") == 3; }, {.poll_interval = 0ms}); });
+    co_await bench.with_member([&] { return eventually([&] { return bench.count("handled") == 3; }); });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"1", "2", "3"}));
   });
@@ -77,8 +76,7 @@ TEST_F(SubscriberOrderingTest, releases_events_that_became_due_while_no_member_r
         sql::upsert(bench.database,
                     "insert into skerry_ordering values ('payment', 'orders', 'order', 'o-1', 1, 0, 0) "
                     "on conflict (consumer, topic, source, subject) do update set sequence = 1"));
-    co_await bench.with_member(
-        [&] { return eventually([&] { return bench.count("handled") == 1; }, {.poll_interval = 0ms}); });
+    co_await bench.with_member([&] { return eventually([&] { return bench.count("handled") == 1; }); });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"2"}));
   });
@@ -143,14 +141,14 @@ TEST_F(SubscriberOrderingTest, an_event_of_a_skipped_gap_becomes_a_dead_letter) 
     bench.failing_burials = 1;
     publish_versions(bench, {1, 3});
     co_await bench.with_member([&]() -> Task<> {
-      co_await eventually([&] { return bench.count("handled") == 2; }, {.poll_interval = 0ms});
+      co_await eventually([&] { return bench.count("handled") == 2; });
       publish_versions(bench, {2, 1});
       bench.publish("other", "o-1", {.id = "another-event", .sequence = 3});
       publish_versions(bench, {4});
       co_await bench.until_all_committed();
       const DeadLetter letter = co_await exhume(bench.buried.at(0));
       bench.instruct(redriven(letter));
-      co_await eventually([&] { return bench.count("handled") == 4; }, {.poll_interval = 0ms});
+      co_await eventually([&] { return bench.count("handled") == 4; });
     });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"1", "3", "4", "2"}));
@@ -162,13 +160,12 @@ TEST_F(SubscriberOrderingTest, skips_and_reports_gap_after_timeout) {
   run([](Bench& bench) -> Task<> {
     by_sequence(bench);
     publish_versions(bench, {1, 4, 3});
-    co_await bench.with_member(
-        [&] { return eventually([&] { return bench.count("parked") == 2; }, {.poll_interval = 0ms}); });
+    co_await bench.with_member([&] { return eventually([&] { return bench.count("parked") == 2; }); });
     bench.options.park_limit = std::chrono::milliseconds(0);
     co_await bench.with_member([&]() -> Task<> {
-      co_await eventually([&] { return bench.count("handled") == 3; }, {.poll_interval = 0ms});
+      co_await eventually([&] { return bench.count("handled") == 3; });
       publish_versions(bench, {2, 5});
-      co_await eventually([&] { return bench.count("handled") == 4; }, {.poll_interval = 0ms});
+      co_await eventually([&] { return bench.count("handled") == 4; });
     });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"1", "3", "4", "5"}));
@@ -182,8 +179,7 @@ TEST_F(SubscriberOrderingTest, skips_gap_when_too_many_events_are_parked) {
     by_sequence(bench);
     bench.options.max_parked = 3;
     publish_versions(bench, {2, 3, 4, 5});
-    co_await bench.with_member(
-        [&] { return eventually([&] { return bench.count("handled") == 4; }, {.poll_interval = 0ms}); });
+    co_await bench.with_member([&] { return eventually([&] { return bench.count("handled") == 4; }); });
     EXPECT_EQ(bench.metrics.gaps.with({"orders", "payment"}).value(), 1);
   });
 }
@@ -201,8 +197,7 @@ TEST_F(SubscriberOrderingTest, advances_past_ignored_and_dead_lettered_events) {
     bench.kafka.append(bench.record(number, "o-1", {.sequence = 2}));
     publish_versions(bench, {1});
     co_await bench.with_member([&]() -> Task<> {
-      co_await eventually([&] { return bench.count("handled") == 3 && bench.count("dead") == 1; },
-                          {.poll_interval = 0ms});
+      co_await eventually([&] { return bench.count("handled") == 3 && bench.count("dead") == 1; });
     });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"1", "4"}));
@@ -219,9 +214,8 @@ TEST_F(SubscriberOrderingTest, early_event_does_not_reach_non_transactional_hand
       co_return;
     });
     publish_versions(bench, {2, 1, 1});
-    co_await bench.with_member([&] {
-      return eventually([&] { return called.size() == 2 && bench.kafka.all_committed(); }, {.poll_interval = 0ms});
-    });
+    co_await bench.with_member(
+        [&] { return eventually([&] { return called.size() == 2 && bench.kafka.all_committed(); }); });
     EXPECT_EQ(called, (Texts{"1", "2"}));
   });
 }

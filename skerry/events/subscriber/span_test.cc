@@ -53,8 +53,7 @@ TEST_F(SubscriberSpanTest, records_handled_duplicate_parked_and_stale) {
     };
     publish("v2", 2);
     publish("v1", 1);
-    co_await bench.with_member(
-        [&] { return eventually([&] { return bench.count("handled") == 2; }, {.poll_interval = 0ms}); });
+    co_await bench.with_member([&] { return eventually([&] { return bench.count("handled") == 2; }); });
     publish("v2", 2);
     publish("late", 1);
     co_await bench.with_member([&] { return bench.until_all_committed(); });
@@ -98,8 +97,7 @@ TEST_F(SubscriberSpanTest, records_dead_after_too_many_crashes) {
     });
     bench.publish("poison", "a", {.id = "e-1"});
     for (int death = 1; death <= 3; ++death) {
-      co_await bench.with_dying_member(
-          [&] { return eventually([&] { return calls == death; }, {.poll_interval = 0ms}); });
+      co_await bench.with_dying_member([&] { return eventually([&] { return calls == death; }); });
     }
     bench.telemetry.spans().open();
     co_await bench.with_member([&] { return bench.until_all_committed(); });

@@ -92,7 +92,7 @@ TEST_F(SubscriberTest, handles_keys_concurrently_and_each_key_in_order) {
       for (const char* key : {"a", "b", "c"}) bench.publish(text, key);
     }
     co_await bench.with_member([&]() -> Task<> {
-      co_await eventually([&] { return running.size() == 3; }, {.poll_interval = 0ms});
+      co_await eventually([&] { return running.size() == 3; });
       go_on.set();
       co_await bench.until_all_committed();
     });
@@ -108,10 +108,10 @@ TEST_F(SubscriberTest, pauses_partitions_that_are_ahead_of_their_handlers) {
     bench.on<StringValue>([&](StringValue, EventContext) -> Task<> { co_await go_on.wait(); });
     for (int i = 0; i < 40; ++i) bench.publish("x", "k");
     co_await bench.with_member([&]() -> Task<> {
-      co_await eventually([&] { return bench.kafka.paused().size() == 1; }, {.poll_interval = 0ms});
+      co_await eventually([&] { return bench.kafka.paused().size() == 1; });
       go_on.set();
       co_await bench.until_all_committed();
-      co_await eventually([&] { return bench.kafka.paused().empty(); }, {.poll_interval = 0ms});
+      co_await eventually([&] { return bench.kafka.paused().empty(); });
     });
     EXPECT_EQ(bench.count("handled"), 40);
   });
@@ -146,8 +146,7 @@ TEST_F(SubscriberTest, pending_retry_does_not_block_other_keys) {
     });
     bench.publish("never", "stuck");
     for (int i = 0; i < 20; ++i) bench.publish("fine", "k" + std::to_string(i));
-    co_await bench.with_member(
-        [&] { return eventually([&] { return bench.count("handled") == 20; }, {.poll_interval = 0ms}); });
+    co_await bench.with_member([&] { return eventually([&] { return bench.count("handled") == 20; }); });
   });
 }
 
@@ -220,7 +219,7 @@ TEST_F(SubscriberTest, drains_running_handlers_before_releasing_partition) {
       bench.kafka.append(record);
     }
     co_await bench.with_member([&]() -> Task<> {
-      co_await eventually([&] { return running == 2; }, {.poll_interval = 0ms});
+      co_await eventually([&] { return running == 2; });
       // The second member should get one of the two partitions, and waits for that partition's handler.
       co_await bench.with_member([&]() -> Task<> {
         go_on.set();
@@ -267,7 +266,7 @@ TEST_F(SubscriberTest, cancels_handlers_that_exceed_stop_limit) {
       co_await never.wait();
     });
     bench.publish("x", "a");
-    co_await bench.with_member([&] { return eventually([&] { return started; }, {.poll_interval = 0ms}); });
+    co_await bench.with_member([&] { return eventually([&] { return started; }); });
     EXPECT_FALSE(bench.kafka.all_committed());
   });
 }

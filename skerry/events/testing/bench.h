@@ -114,7 +114,7 @@ class Bench {
   }
 
   Task<> until_all_committed() {
-    return eventually([this] { return kafka.all_committed(); }, {.poll_interval = 0ms});
+    return eventually([this] { return kafka.all_committed(); });
   }
   double count(std::string_view fate) { return metrics.handled.with({"orders", "payment", fate}).value(); }
 

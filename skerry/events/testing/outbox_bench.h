@@ -65,7 +65,7 @@ class RecordingKafka {
     }
     most_under_way = std::max(most_under_way, under_way.size());
     co_await yield();
-    while (silent || silent_keys.contains(key)) co_await yield();
+    while (silent || silent_keys.contains(key)) co_await sleep(1ms);
     under_way.erase(key);
     if (refused_keys.contains(key)) co_await Error::unavailable("not now");
     records.push_back(std::move(record));
@@ -129,7 +129,7 @@ class OutboxBench : public ::testing::Test {
     EXPECT_FALSE(cancelled.has_value());
   }
   static Task<> until_empty(OutboxUser& user) {
-    co_await eventually([&]() -> Task<bool> { co_return co_await user.rows() == 0; }, {.poll_interval = 0ms});
+    co_await eventually([&]() -> Task<bool> { co_return co_await user.rows() == 0; });
   }
 
   disk::TemporaryDirectory folder_;
