@@ -39,7 +39,7 @@ skerry_library(platform_simulation_launcher
 skerry_fuzzer(schedule SRC faults/schedule_fuzzer.cc DEPS skerry::simulator
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/schedule)
 if(SKERRY_BUILD_TESTS)
-  skerry_test(simulator_test TIMEOUT 600
+  skerry_test(simulator_test TIMEOUT 600 LONG_FORM
     SRCS checks_test.cc services_test.cc broker/contract_test.cc faults/schedule_test.cc search/search_test.cc
          stage/paged_file_test.cc faults/explorer_test.cc evidence_test.cc finer_faults_test.cc
          servers/server_habits_test.cc servers/servers_test.cc

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The parts of a service work in a simulated system, and the faults do to them what they say.
+#include "tests/support/long_form.h"
+
 #include "platform/simulator_engine/testing/small_system.h"
 #include "skerry/async/blocking.h"
 #include "skerry/base/defer.h"
@@ -145,7 +147,7 @@ TEST(Services, queues_and_jobs_of_two_instances_survive_bad_days) {
     if (!ticks_at_rest) ticks_at_rest = ticks;
     EXPECT_GT(ticks, *ticks_at_rest);
   });
-  sim::explore(system, {.seeds = 60});
+  sim::explore(system, {.seeds = skerry::testing::seeds_out_of(60)});
 }
 
 void set_up_shard(Service& app) {
@@ -178,7 +180,7 @@ TEST(Services, slots_leaders_pools_and_resources_survive_bad_days_and_repeat_the
   system.always("each term has one leader", [](World& world) {
     EXPECT_EQ(world.number("app", "select count(*) - count(distinct token) from terms"), 0);
   });
-  sim::explore(system, {.seeds = 30});
+  sim::explore(system, {.seeds = skerry::testing::seeds_out_of(30)});
   EXPECT_EQ(replay(system, "7,crash:app:time:100:10").reached, replay(system, "7,crash:app:time:100:10").reached);
 }
 

@@ -32,10 +32,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
 namespace {
 
-constexpr std::uint64_t kDefaultRuns = 4'000;
+constexpr std::uint64_t kDefaultRuns = 1'000;
 constexpr std::uint64_t kDefaultSeconds = 1;
 // With SKERRY_LONG_TESTS.
-constexpr std::uint64_t kLongFactor = 5;
+constexpr std::uint64_t kLongRuns = 20'000;
+constexpr std::uint64_t kLongSeconds = 5;
 constexpr std::size_t kMaxInputBytes = 65'536;
 
 struct Options {
@@ -144,8 +145,8 @@ std::optional<Options> parse_options(int argc, char** argv) {
   }
   // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread has started
   if (std::getenv("SKERRY_LONG_TESTS") != nullptr) {
-    options.runs *= kLongFactor;
-    options.seconds *= kLongFactor;
+    options.runs = kLongRuns;
+    options.seconds = kLongSeconds;
   }
   if (argc < 2 || argc % 2 != 0) return std::nullopt;
   options.corpus = argv[1];

@@ -3,6 +3,8 @@
 // Readers and writers race on several instances and workers, with slow and failing loads, impatient callers, evictions
 // and lost subscriptions. A read must never return a version older than an invalidation that it could know of.
 
+#include "tests/support/long_form.h"
+
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -164,7 +166,7 @@ class Race {
 };
 
 void simulate_races(int instances, std::size_t max_entries, milliseconds lag) {
-  sim::for_each_seed(100, [&](std::uint64_t seed) {
+  sim::for_each_seed(skerry::testing::seeds_out_of(100), [&](std::uint64_t seed) {
     sim::Simulation simulation({.seed = seed, .workers = 2});
     Race race(instances, max_entries, lag);
     const Result<> ran = simulation.run([&] { return race.run(); });

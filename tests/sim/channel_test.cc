@@ -4,6 +4,8 @@
 // rules. The tasks are spread over workers whose steps interleave.
 #include <gtest/gtest.h>
 
+#include "tests/support/long_form.h"
+
 #include "skerry/async/testing/channel_history.h"
 #include "skerry/sim/seeds.h"
 #include "skerry/sim/simulation.h"
@@ -12,7 +14,7 @@ namespace skerry {
 namespace {
 
 TEST(ChannelSimulation, random_program_histories_are_linearizable) {
-  sim::for_each_seed(20'000, [](std::uint64_t seed) {
+  sim::for_each_seed(skerry::testing::seeds_out_of(20'000), [](std::uint64_t seed) {
     sim::Simulation simulation({.seed = seed, .workers = 3});
     async_test::RandomProgram program(seed);
     const Result<> outcome = simulation.run([&] { return program.run(); });

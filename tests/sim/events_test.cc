@@ -11,6 +11,8 @@
 #include <map>
 #include <set>
 
+#include "tests/support/long_form.h"
+
 #include "skerry/base/ids.h"
 #include "skerry/events/outbox.h"
 #include "skerry/events/testing/bench.h"
@@ -37,7 +39,7 @@ template <class Body>
 void simulate(Body body) {
   // The database syncs every commit, which only takes time here.
   if (::access("/dev/shm", W_OK) == 0) ::setenv("TMPDIR", "/dev/shm", 0);  // NOLINT(concurrency-mt-unsafe)
-  sim::for_each_seed(kSeeds, [&body](std::uint64_t seed) {
+  sim::for_each_seed(skerry::testing::seeds_out_of(kSeeds), [&body](std::uint64_t seed) {
     const disk::TemporaryDirectory folder;
     telemetry::Telemetry telemetry({.log = {.target = telemetry::LogTarget::kNone}});
     sim::Simulation simulation({.seed = seed});

@@ -9,6 +9,8 @@
 #include <map>
 #include <string>
 
+#include "tests/support/long_form.h"
+
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
@@ -176,11 +178,13 @@ class PoolSimulation {
 };
 
 TEST(HttpPoolSimulation, http1_responses_match_requests_under_all_faults) {
-  sim::for_each_seed(1000, [](std::uint64_t seed) { PoolSimulation(seed, Protocol::kHttp1).run(); });
+  sim::for_each_seed(skerry::testing::seeds_out_of(1000),
+                     [](std::uint64_t seed) { PoolSimulation(seed, Protocol::kHttp1).run(); });
 }
 
 TEST(HttpPoolSimulation, http2_responses_match_requests_under_all_faults) {
-  sim::for_each_seed(1000, [](std::uint64_t seed) { PoolSimulation(seed, Protocol::kHttp2).run(); });
+  sim::for_each_seed(skerry::testing::seeds_out_of(1000),
+                     [](std::uint64_t seed) { PoolSimulation(seed, Protocol::kHttp2).run(); });
 }
 
 TEST(HttpPoolSimulation, same_seed_produces_same_trace) {

@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "tests/sim/queue_model.h"
+#include "tests/support/long_form.h"
 
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
@@ -187,7 +188,7 @@ class World {
 };
 
 void simulate(const std::function<Task<>(World&)>& story) {
-  sim::for_each_seed(kSeeds, [&](std::uint64_t seed) {
+  sim::for_each_seed(skerry::testing::seeds_out_of(kSeeds), [&](std::uint64_t seed) {
     telemetry::Telemetry telemetry({.log = {.target = telemetry::LogTarget::kNone}});
     sim::Simulation simulation({.seed = seed, .time_limit = 1h});
     World world(simulation, telemetry);

@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "tests/sim/redis_model.h"
+#include "tests/support/long_form.h"
 
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
@@ -176,7 +177,7 @@ class World {
 
 // Every story starts and ends with healthy servers, and none may repeat a write.
 void simulate(Servers servers, const std::function<Task<>(World&)>& story) {
-  sim::for_each_seed(kSeeds, [&](std::uint64_t seed) {
+  sim::for_each_seed(skerry::testing::seeds_out_of(kSeeds), [&](std::uint64_t seed) {
     telemetry::Telemetry telemetry({.log = {.target = telemetry::LogTarget::kNone}});
     sim::Simulation simulation({.seed = seed, .workers = 2, .time_limit = 1h});
     World world(simulation, servers);

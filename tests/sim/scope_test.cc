@@ -13,6 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/support/long_form.h"
+
 #include "skerry/async/panic.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -153,7 +155,7 @@ Task<std::string> failure_of(Task<> task) {
 }
 
 TEST(ScopeSimulation, scope_tree_timing_and_outcome_match_model) {
-  sim::for_each_seed(10'000, [](std::uint64_t seed) {
+  sim::for_each_seed(skerry::testing::seeds_out_of(10'000), [](std::uint64_t seed) {
     sim::Simulation simulation({.seed = seed, .workers = kWorkers});
     int count = 0;
     const auto trouble = random_below(2) == 0 ? Trouble::kErrorsAndShielded : Trouble::kErrorsAndPanics;
