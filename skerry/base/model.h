@@ -12,9 +12,11 @@
 //   BOOST_DESCRIBE_STRUCT(Article, (), (id, created_at, due))
 //
 // A time follows RFC 3339 and needs a zone. It is rounded down to the precision of its type and written in UTC. JSON
-// has the years 1 to 9999, so a time outside them is written as the nearest one inside. A duration is written in
-// seconds, and read with ns, us, ms, s, m, h and d, as in "1h30m". Each capital of an enumerator starts a word, so
-// write kHttpError rather than kHTTPError.
+// has the years 1 to 9999, and writing a time outside them is a panic. Only min() and max() come back: they are written
+// as the first and last nanosecond of those years, and for std::chrono::sys_days as "-infinity" and "infinity".
+//
+// A duration is written in seconds, and read with ns, us, ms, s, m, h and d, as in "1h30m". Each capital of an
+// enumerator starts a word, so write kHttpError rather than kHTTPError.
 //
 // A member of an unmapped type fails the build when code is generated, so an editor does not show the error. So does a
 // member or base of an aggregate that its description lacks, unless `static constexpr int kUnmappedMembers` counts it.

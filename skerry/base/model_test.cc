@@ -54,11 +54,31 @@ TEST(Model, times_are_written_in_utc_with_the_precision_of_their_type) {
   EXPECT_EQ(text_again<std::chrono::sys_time<std::chrono::milliseconds>>("1969-12-31t23:59:59.5z"),
             "1969-12-31T23:59:59.500Z");
   EXPECT_EQ(text_again<std::chrono::sys_seconds>("0001-01-01T00:00:00Z"), "0001-01-01T00:00:00Z");
-  EXPECT_EQ(to_json(Timestamp::max()), R"("9999-12-31T23:59:59.999999Z")");
-  EXPECT_EQ(to_json(std::chrono::sys_days::min()), R"("0001-01-01")");
+  EXPECT_EQ(to_json(Timestamp::max()), R"("9999-12-31T23:59:59.999999999Z")");
+  EXPECT_EQ(to_json(std::chrono::sys_days::min()), R"("-infinity")");
   using Fine = std::chrono::system_clock::time_point;
   for (const Fine time : {Fine::min(), Fine::max()}) EXPECT_EQ(parse_json<Fine>(to_json(time)), time);
   EXPECT_TRUE(text_again<Fine>("2300-01-01T00:00:00Z").starts_with("v: expected a time from 1677-"));
+}
+
+template <class Time>
+void expect_same_time_or_refusal() {
+  const Time first = std::chrono::sys_days(std::chrono::year(1) / 1 / 1);
+  const Time end = std::chrono::sys_days(std::chrono::year(10'000) / 1 / 1);
+  const typename Time::duration tick(1);
+  for (const Time time : {Time::min(), first, end - tick, Time::max()})
+    EXPECT_TRUE(parse_json<Time>(to_json(time)).value() == time) << to_json(time);
+  for (const Time time : {Time::min() + tick, first - tick, end, Time::max() - tick}) {
+    EXPECT_THROW(to_json(time), std::logic_error);
+    const internal::JsonPurpose as_in_a_cache(internal::JsonPurpose::kUnchecked);
+    EXPECT_FALSE(parse_json<Time>(to_json(time)));
+  }
+}
+
+TEST(Model, a_time_comes_back_the_same_or_is_refused) {
+  expect_same_time_or_refusal<Timestamp>();
+  expect_same_time_or_refusal<std::chrono::sys_seconds>();
+  expect_same_time_or_refusal<std::chrono::sys_days>();
 }
 
 TEST(Model, odd_spellings_of_times_and_dates_name_the_field) {

@@ -98,7 +98,7 @@ TEST_F(MappingFaults, what_could_not_be_read_back_is_not_written) {
   for (const char* text : {"1,50", "$2", "1.2.3", "+", "0x1"}) EXPECT_THROW(to_json(Decimal{text}), std::logic_error);
   for (const char* text : {"-1.50", "1e+999", "NaN"}) EXPECT_NO_THROW(to_json(Decimal{text}));
   EXPECT_THROW(to_json(std::vector{Seat::kUndescribed, Seat::kAisle}), std::logic_error);
-  EXPECT_EQ(to_json(std::chrono::sys_days::max()), R"("9999-12-31")");
+  EXPECT_THROW(to_json(std::chrono::sys_days(std::chrono::year(10'000) / 1 / 1)), std::logic_error);
   const internal::JsonPurpose purpose(internal::JsonPurpose::kUnchecked);
   EXPECT_EQ(to_json(Decimal{}), R"("")");
 }

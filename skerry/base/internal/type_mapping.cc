@@ -12,6 +12,7 @@ namespace skerry::internal {
 namespace {
 
 __extension__ using WideCount = __int128;
+using TickLimits = std::numeric_limits<std::int64_t>;
 
 constexpr std::int64_t kNanosPerSecond = 1'000'000'000;
 // RFC 3339 has no later year, and PostgreSQL has no year 0.
@@ -19,6 +20,9 @@ constexpr std::chrono::sys_days kFirstMappedDay = std::chrono::year(1) / 1 / 1;
 constexpr std::chrono::sys_days kLastMappedDay = std::chrono::year(9999) / 12 / 31;
 constexpr std::chrono::sys_seconds kFirstMappedTime = kFirstMappedDay;
 constexpr std::chrono::sys_seconds kEndOfMappedTimes = kLastMappedDay + std::chrono::days(1);
+// No other time is written like these, because a count of nanoseconds does not reach their years.
+constexpr std::string_view kMinTimeText = "0001-01-01T00:00:00.000000000Z";
+constexpr std::string_view kMaxTimeText = "9999-12-31T23:59:59.999999999Z";
 
 // This many digits of days still fit a WideCount of nanoseconds.
 constexpr std::size_t kMaxDurationDigits = 24;
@@ -59,6 +63,25 @@ std::optional<WideCount> take_nanoseconds(std::string_view& text) {
   return count;
 }
 
+bool is_mapped_time(std::int64_t ticks, std::int64_t ticks_per_second) {
+  return ticks >= WideCount{kFirstMappedTime.time_since_epoch().count()} * ticks_per_second &&
+         ticks < WideCount{kEndOfMappedTimes.time_since_epoch().count()} * ticks_per_second;
+}
+
+bool is_mapped_day(std::chrono::sys_days day) { return day >= kFirstMappedDay && day <= kLastMappedDay; }
+
+std::string nearest_time_text(std::int64_t ticks, std::int64_t ticks_per_second) {
+  const WideCount first = WideCount{kFirstMappedTime.time_since_epoch().count()} * ticks_per_second;
+  const WideCount end = WideCount{kEndOfMappedTimes.time_since_epoch().count()} * ticks_per_second;
+  const WideCount elapsed = std::clamp<WideCount>(ticks, first, end - 1) - first;
+  unsigned digits = 0;
+  for (std::int64_t rest = ticks_per_second; rest > 1; rest /= 10) ++digits;
+  std::string text;
+  append_rfc3339(text, kFirstMappedTime + std::chrono::seconds(static_cast<std::int64_t>(elapsed / ticks_per_second)),
+                 static_cast<std::int64_t>(elapsed % ticks_per_second), digits);
+  return text;
+}
+
 Error unreadable_time(std::string_view text) {
   std::string changed(text);
   std::ranges::replace(changed, ' ', '+');
@@ -83,28 +106,32 @@ std::string enumerator_text(std::string_view name) {
   return snake;
 }
 
+const char* unreadable_ticks(std::int64_t ticks, std::int64_t ticks_per_second) {
+  if (is_mapped_time(ticks, ticks_per_second) || ticks == TickLimits::min() || ticks == TickLimits::max())
+    return nullptr;
+  return "a time outside the years 1 to 9999; for no limit, use max() or an empty std::optional";
+}
+
 std::string time_to_text(std::int64_t ticks, std::int64_t ticks_per_second) {
-  const WideCount first = WideCount{kFirstMappedTime.time_since_epoch().count()} * ticks_per_second;
-  const WideCount end = WideCount{kEndOfMappedTimes.time_since_epoch().count()} * ticks_per_second;
-  const WideCount elapsed = std::clamp<WideCount>(ticks, first, end - 1) - first;
-  unsigned digits = 0;
-  for (std::int64_t rest = ticks_per_second; rest > 1; rest /= 10) ++digits;
-  std::string text;
-  append_rfc3339(text, kFirstMappedTime + std::chrono::seconds(static_cast<std::int64_t>(elapsed / ticks_per_second)),
-                 static_cast<std::int64_t>(elapsed % ticks_per_second), digits);
-  return text;
+  if (is_mapped_time(ticks, ticks_per_second)) return nearest_time_text(ticks, ticks_per_second);
+  if (ticks == TickLimits::min()) return std::string(kMinTimeText);
+  if (ticks == TickLimits::max()) return std::string(kMaxTimeText);
+  // No reader takes this for a time.
+  return std::to_string(ticks);
 }
 
 Result<std::int64_t> time_from_text(std::string_view text, std::int64_t ticks_per_second) {
-  using Limits = std::numeric_limits<std::int64_t>;
+  if (ticks_per_second < kNanosPerSecond && text == kMinTimeText) return TickLimits::min();
+  if (ticks_per_second < kNanosPerSecond && text == kMaxTimeText) return TickLimits::max();
   const std::optional<Rfc3339Time> time = parse_rfc3339(text);
   if (!time) return fail(unreadable_time(text));
   const WideCount ticks = WideCount{time->whole.time_since_epoch().count()} * ticks_per_second +
                           time->fraction.count() / (kNanosPerSecond / ticks_per_second);
-  if (time->whole < kFirstMappedTime || time->whole >= kEndOfMappedTimes || ticks < Limits::min() ||
-      ticks > Limits::max()) {
-    return fail(Error::invalid_argument("expected a time from {} to {}", time_to_text(Limits::min(), ticks_per_second),
-                                        time_to_text(Limits::max(), ticks_per_second)));
+  if (time->whole < kFirstMappedTime || time->whole >= kEndOfMappedTimes || ticks < TickLimits::min() ||
+      ticks > TickLimits::max()) {
+    return fail(Error::invalid_argument("expected a time from {} to {}",
+                                        nearest_time_text(TickLimits::min(), ticks_per_second),
+                                        nearest_time_text(TickLimits::max(), ticks_per_second)));
   }
   return static_cast<std::int64_t>(ticks);
 }
@@ -134,8 +161,7 @@ Result<std::int64_t> duration_from_text(std::string_view text, std::chrono::nano
 }
 
 const char* StandardMapping<std::chrono::year_month_day>::unreadable(std::chrono::year_month_day date) {
-  if (date.ok() && std::chrono::sys_days(date) >= kFirstMappedDay && std::chrono::sys_days(date) <= kLastMappedDay)
-    return nullptr;
+  if (date.ok() && is_mapped_day(date)) return nullptr;
   return "a Date that is unset or no day of the years 1 to 9999; set it, or make it a std::optional";
 }
 
@@ -150,8 +176,24 @@ Result<std::chrono::year_month_day> StandardMapping<std::chrono::year_month_day>
   return std::chrono::year_month_day(std::chrono::floor<std::chrono::days>(time->whole));
 }
 
+const char* StandardMapping<std::chrono::sys_days>::unreadable(std::chrono::sys_days day) {
+  if (is_mapped_day(day) || day == std::chrono::sys_days::min() || day == std::chrono::sys_days::max()) return nullptr;
+  return "a day outside the years 1 to 9999; for no limit, use max() or an empty std::optional";
+}
+
 std::string StandardMapping<std::chrono::sys_days>::encode(std::chrono::sys_days day) {
-  return StandardMapping<std::chrono::year_month_day>::encode(std::clamp(day, kFirstMappedDay, kLastMappedDay));
+  if (is_mapped_day(day)) return StandardMapping<std::chrono::year_month_day>::encode(day);
+  if (day == std::chrono::sys_days::min()) return "-infinity";
+  if (day == std::chrono::sys_days::max()) return "infinity";
+  return std::to_string(day.time_since_epoch().count());
+}
+
+Result<std::chrono::sys_days> StandardMapping<std::chrono::sys_days>::decode(std::string_view text) {
+  if (text == "-infinity") return std::chrono::sys_days::min();
+  if (text == "infinity") return std::chrono::sys_days::max();
+  auto date = StandardMapping<std::chrono::year_month_day>::decode(text);
+  if (!date) return fail(std::move(date));
+  return std::chrono::sys_days(*date);
 }
 
 }  // namespace skerry::internal

@@ -145,6 +145,7 @@ std::string text_of_value(const T& value) {
   }
 }
 
+const char* unreadable_ticks(std::int64_t ticks, std::int64_t ticks_per_second);
 std::string time_to_text(std::int64_t ticks, std::int64_t ticks_per_second);
 Result<std::int64_t> time_from_text(std::string_view text, std::int64_t ticks_per_second);
 std::string duration_to_text(std::int64_t ticks, std::chrono::nanoseconds tick);
@@ -156,6 +157,7 @@ struct StandardMapping<std::chrono::sys_time<std::chrono::duration<std::int64_t,
   using Duration = std::chrono::duration<std::int64_t, std::ratio<1, kPerSecond>>;
   using Time = std::chrono::sys_time<Duration>;
   static constexpr std::string_view kFormat = "date-time";
+  static const char* unreadable(Time time) { return unreadable_ticks(time.time_since_epoch().count(), kPerSecond); }
   static std::string encode(Time time) { return time_to_text(time.time_since_epoch().count(), kPerSecond); }
   static Result<Time> decode(std::string_view text) {
     auto ticks = time_from_text(text, kPerSecond);
@@ -176,8 +178,9 @@ struct StandardMapping<std::chrono::year_month_day> {
 
 template <>
 struct StandardMapping<std::chrono::sys_days> : StandardMapping<std::chrono::year_month_day> {
-  static const char* unreadable(std::chrono::sys_days) { return nullptr; }
+  static const char* unreadable(std::chrono::sys_days day);
   static std::string encode(std::chrono::sys_days day);
+  static Result<std::chrono::sys_days> decode(std::string_view text);
 };
 
 template <std::signed_integral Count, class Period>
