@@ -115,6 +115,7 @@ class Leases(Standalone):
         refused = self.start(binary("e2e-shard"), SKERRY_ETCD=self.registry, **two)
         self.assertNotEqual(refused.wait(), 0)
         self.assertIn("the number of slots changes from 1 to 2", refused.output())
+        self.assertEqual([path.name for path in self.directory.rglob("opened-as-*")], ["opened-as-one-of-1"])
         self.assertEqual(self.launch(SKERRY_CONFIRMED_SLOTS="2", **two).stop(), 0)
         self.launch(**two)
 

@@ -31,6 +31,7 @@ Result<> OwnSlot::use(bool will_serve) {
   const std::lock_guard held(mutex_);
   if (std::exchange(is_used_, true) || disk::internal::simulated_disk(directory_) != nullptr) return {};
   Result<> locked = will_serve ? lock() : Result<>();
+  if (will_serve && locked) locked = check_count();
   if (!will_serve || !locked) directory_ = stand_in_.emplace().path();
   return locked;
 }
@@ -51,7 +52,6 @@ Result<> OwnSlot::lock() {
 }
 
 Result<> OwnSlot::check_count() const {
-  if (!lock_) return {};
   const std::uint32_t count = given_.value_or(discovery::SlotNumber()).count;
   const std::string file = (directory_ / "").parent_path().string() + ".count";
   std::uint32_t before = 0;

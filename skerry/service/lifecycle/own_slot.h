@@ -19,13 +19,9 @@ namespace skerry::internal {
 class OwnSlot {
  public:
   Result<> read(const ReadEnvironment& environment, const std::filesystem::path& data);
-  /// Creates and locks the directory, once. If that fails or the process will not serve, an empty one takes its place,
-  /// because the program may open it before run().
+  /// Creates, locks and checks the directory, once. If that fails or the process will not serve, an empty one takes its
+  /// place, because the program may open it before run().
   Result<> use(bool will_serve);
-
-  /// Fails if the directory was last used with another number of slots, unless SKERRY_CONFIRMED_SLOTS has the new one.
-  /// Call it during the start.
-  Result<> check_count() const;
 
   bool is_used() const;
   /// Fails if the caller of Service::shards means another slot, as it may while their number changes.
@@ -36,6 +32,8 @@ class OwnSlot {
 
  private:
   Result<> lock();
+  /// Fails if the directory was last used with another number of slots, unless SKERRY_CONFIRMED_SLOTS has the new one.
+  Result<> check_count() const;
 
   std::optional<discovery::SlotNumber> given_;
   std::string confirmed_count_;

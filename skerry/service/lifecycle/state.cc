@@ -823,7 +823,6 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   co_await load_configs();
   co_await open_database();
   co_await run_start_hooks();
-  co_await slot_.check_count();
   if (signals_ != nullptr) signals_->reclaim();
   if (!reads_file_config_ && options_.file_config.value_or("{}") != "{}") {
     log::warning("the project file has a config section for this service, which has not called config()");
