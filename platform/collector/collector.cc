@@ -99,6 +99,7 @@ struct Collector::Parts {
   std::unique_ptr<Analysis> analysis;
   std::unique_ptr<InstanceMetrics> instance_metrics;
   std::unique_ptr<ProfilesPart> profiles;
+  alerts::LiveServices services{std::vector<MonitoredService>()};
   std::unique_ptr<alerts::Alerting> alerting;
 };
 
@@ -169,9 +170,10 @@ Task<> Collector::open_parts() {
 }
 
 Task<> Collector::open_alerts() {
+  set_services(options_.settings.alerts.services);
   parts_->alerting = co_await alerts::open_alerting(
       options_.data / "alerts",
-      {options_.settings, *parts_->rule_storage, *store_, &parts_->logs->store(), options_.registry},
+      {options_.settings, parts_->services, *parts_->rule_storage, *store_, &parts_->logs->store(), options_.registry},
       options_.sends_alerts);
   parts_->alerting->add_routes(query_routes_);
   background_->add("alerts", [this] { return parts_->alerting->run(); });
@@ -250,6 +252,8 @@ Task<> Collector::stop(std::chrono::nanoseconds limit) {
 Task<> Collector::record(std::vector<InstancePage> pages) {
   co_await blocking([&] { return parts_->pages->record(sample_time_now(), pages); });
 }
+
+void Collector::set_services(std::vector<MonitoredService> services) { parts_->services.set(std::move(services)); }
 
 Task<> Collector::store_copy(ExportCopy copy) {
   const OtlpEncoding encoding = copy.is_json ? OtlpEncoding::kJson : OtlpEncoding::kProtobuf;

@@ -104,6 +104,9 @@ class Collector {
   /// Stores the pages, and ends the series of the previous call that they lack.
   Task<> record(std::vector<InstancePage> pages);
 
+  /// Makes the generated rules follow a changed project. Thread-safe.
+  void set_services(std::vector<MonitoredService> services);
+
   /// Stores what another collector has passed to its `on_export`.
   Task<> store_copy(ExportCopy copy);
   /// Grows with each change of the silences. Thread-safe.

@@ -131,6 +131,8 @@ class Platform {
   discovery::Directory& directory() { return supervised_ ? *supervised_ : *directory_; }
   /// See collector::Collector::record().
   Task<> record(std::vector<collector::InstancePage> pages) { return collector_->record(std::move(pages)); }
+  /// See collector::Collector::set_services().
+  void monitor(std::vector<collector::MonitoredService> services) { collector_->set_services(std::move(services)); }
   bool has_read_only_registry() const { return supervised_ != nullptr; }
   std::string registry_url() const { return endpoints_.registry.value_or(endpoints_.etcd); }
   const std::vector<gateway::Route>& gateway_routes() const { return gateway_->routes(); }

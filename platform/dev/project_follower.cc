@@ -53,18 +53,12 @@ Result<> check_none_emptied(const SourceFiles& before, const SourceFiles& now) {
   return {};
 }
 
-// The sections as written. `platform` lacks the URLs that only services use, and `slo` has that key of each service.
+// The sections as written. `platform` lacks the URLs that only services use.
 boost::json::object comparable_sections(const ProjectFile& project) {
   boost::json::value document = config::parse_yaml_as_strings(project.text).value_or(nullptr);
   boost::json::object& sections = document.is_object() ? document.get_object() : document.emplace_object();
   if (!sections["platform"].is_object()) sections["platform"].emplace_object();
   for (const char* key : {"database", "redis"}) sections["platform"].get_object().erase(key);
-  boost::json::object objectives;
-  for (std::size_t i = 0; i < project.services.size(); ++i) {
-    const boost::json::value* slo = sections["services"].at(i).as_object().if_contains("slo");
-    if (slo != nullptr) objectives[project.services[i].name] = *slo;
-  }
-  sections["slo"] = std::move(objectives);
   for (const char* key : {"services", "telemetry", "triggers", "backup"}) sections.emplace(key, nullptr);
   return sections;
 }
@@ -102,7 +96,7 @@ Result<std::vector<std::string>> parts_that_need_a_restart(const ProjectFile& fi
   if (before.at("platform") != after.at("platform")) {
     return fail(Error::failed_precondition("the platform section has changed; restart skerry, or undo that change"));
   }
-  std::vector<std::string> parts{"telemetry", "triggers", "slo", "backup"};
+  std::vector<std::string> parts{"telemetry", "triggers", "backup"};
   std::erase_if(parts, [&](const std::string& key) { return before.at(key) == after.at(key); });
   return parts;
 }
@@ -305,6 +299,7 @@ Task<> ProjectFollower::carry_out(const DevSettings* next, ProjectChanges* found
   // Backups must go on describing the services that run.
   if (!taken) co_await blocking([&applied] { return backup::write_stores(*applied); });
   co_await std::move(taken);
+  if (platform_ != nullptr) platform_->monitor(next->project.telemetry.alerts.services);
   co_await releases_.follow(checked.programs.moved);
   co_await data_.record(std::move(checked));
 }

@@ -85,6 +85,7 @@ Task<> Alerting::run() {
       scope.go([&forwarder, interval] { return forwarder.run(interval); });
     }
     scope.go([&] { return rules_.run(url); });
+    scope.go([this] { return follow_services(); });
     if (watcher_api_.is_enabled()) scope.go([this] { return miss_watcher(); });
     scope.go([&] { return silences_->keep_saved(); });
     co_await notifier_.run(url);
@@ -95,6 +96,15 @@ Task<> Alerting::miss_watcher() {
   for (;;) {
     co_await skerry::internal::pause_between_rounds(options_.settings.problems.interval);
     if (std::optional<Alert> absent = watcher_api_.absence()) notifier_.put({*std::move(absent)});
+  }
+}
+
+Task<> Alerting::follow_services() {
+  for (;;) {
+    const LiveServices::Snapshot services = co_await services_.changed();
+    const Result<> generated = co_await rules_.generate_for(*services).result();
+    if (generated || generated.error().code() == Code::kCancelled) continue;
+    log::error("the rules of the previous services stay in use", {{"error", generated.error().message()}});
   }
 }
 

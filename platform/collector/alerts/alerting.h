@@ -17,8 +17,12 @@
 
 namespace skerry::platform::collector::alerts {
 
+using LiveServices = Live<std::vector<MonitoredService>>;
+
 struct AlertingOptions {
   AlertSettings settings;
+  /// Each change takes the place of the services in `settings`.
+  LiveServices services;
   /// Holds the silences and the record of notifications.
   std::string directory;
   /// Must outlive the Alerting.
@@ -52,9 +56,11 @@ class Alerting {
  private:
   Task<AlertContext> find_context(ContextQuery query) const;
   Task<> miss_watcher();
+  Task<> follow_services();
   Result<> open_forwarders();
 
   const AlertingOptions options_;
+  LiveServices::Watcher services_ = options_.services.watch();
   const Live<std::string> external_url_{std::string()};
   Event has_address_;
   const std::unique_ptr<SilenceStore> silences_;

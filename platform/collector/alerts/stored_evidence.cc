@@ -107,16 +107,17 @@ CallGraph StoredEvidence::read_calls() const {
   for (const promql::Series& edge : edges->series) {
     graph[std::string(edge.labels.get("client"))].emplace(edge.labels.get("server"));
   }
-  for (const MonitoredService& service : sources_.settings.alerts.services) {
+  const LiveServices::Snapshot services = sources_.services.get();
+  for (const MonitoredService& service : *services) {
     if (!service.release_of.empty()) graph[service.name].merge(std::set(graph[service.release_of]));
   }
   return graph;
 }
 
 MonitoredService StoredEvidence::service_named(const std::string& name) const {
-  const std::vector<MonitoredService>& services = sources_.settings.alerts.services;
-  const auto found = std::ranges::find(services, name, &MonitoredService::name);
-  return found == services.end() ? MonitoredService{.name = name} : *found;
+  const LiveServices::Snapshot services = sources_.services.get();
+  const auto found = std::ranges::find(*services, name, &MonitoredService::name);
+  return found == services->end() ? MonitoredService{.name = name} : *found;
 }
 
 std::vector<ContextTrace> StoredEvidence::find_traces(const MonitoredService& service,
@@ -239,6 +240,7 @@ Task<std::unique_ptr<Alerting>> open_alerting(std::string directory, EvidenceSou
                                               std::function<bool()> is_sender) {
   const auto evidence = std::make_shared<const StoredEvidence>(sources);
   return Alerting::open({.settings = sources.settings.alerts,
+                         .services = sources.services,
                          .directory = std::move(directory),
                          .storage = &sources.series,
                          .context = [evidence](ContextQuery query) { return evidence->context(std::move(query)); },

@@ -27,6 +27,7 @@ namespace skerry::platform::collector::alerts {
 /// Everything must outlive the StoredEvidence.
 struct EvidenceSources {
   const TelemetrySettings& settings;
+  LiveServices services;
   SeriesStorage& series;
   const TraceStore& traces;
   /// Either may be null.

@@ -36,13 +36,19 @@ RuleManager::RuleManager(AlertSettings settings, SeriesStorage& storage, AlertSi
   invalid_files_ = metrics.gauge("skerry_rule_files_invalid", "Rule files whose current content is refused");
 }
 
-Task<> RuleManager::load() {
+Task<> RuleManager::generate_for(std::vector<MonitoredService> services) {
+  AlertSettings settings = settings_;
+  settings.services = std::move(services);
   std::vector<RuleGroupDefinition> generated;
-  for (const std::string& file : generate_rule_files(settings_)) {
-    std::vector<RuleGroupDefinition> groups = co_await parse_rule_file(file);
+  for (const std::string& file : generate_rule_files(settings)) {
+    std::vector<RuleGroupDefinition> groups = co_await blocking([&file] { return parse_rule_file(file); });
     for (RuleGroupDefinition& group : groups) generated.push_back(std::move(group));
   }
   define(std::string(kGeneratedRulesFile), std::move(generated));
+}
+
+Task<> RuleManager::load() {
+  co_await generate_for(settings_.services);
   if (!has_files()) co_return;
   FileContents contents = co_await blocking([this] { return read_files(); });
   co_await apply_files(std::move(contents));

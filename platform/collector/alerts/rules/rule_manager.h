@@ -53,6 +53,8 @@ class RuleManager {
 
   /// Loads the generated rules and the files. Fails if a file is invalid.
   Task<> load();
+  /// Replaces the generated rules. The alerts of a rule that is gone end, and the others continue.
+  Task<> generate_for(std::vector<MonitoredService> services);
   /// Runs until it is cancelled.
   Task<> run(std::string external_url);
 
