@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "platform/supervisor/launch_view.h"
@@ -193,8 +194,15 @@ Task<std::vector<dashboard::Problem>> ProjectRoutes::problems() {
   const std::optional<DevSettings> current =
       co_await blocking([this] { return settings_from_files(*supervisor_.settings()); });
   co_await on_supervisor([&] {
-    if (!current) return;
-    for (const auto& [name, variables] : supervisor_.outdated_variables(*current)) {
+    std::map<std::string, std::vector<std::string>> outdated;
+    if (current) outdated = supervisor_.outdated_variables(*current);
+    for (const ProjectService& listed : all.services) {
+      const SupervisedService* service = supervisor_.find(listed.name);
+      if (service == nullptr) continue;
+      for (const std::string& variable : service->outdated_released_variables())
+        outdated[listed.name].push_back(variable);
+    }
+    for (const auto& [name, variables] : outdated) {
       found.push_back({.id = "service/secrets/" + name,
                        .title = name + " has outdated secrets",
                        .cause = fmt::format("the file for {} has changed; run skerry ctl restart {}",

@@ -10,6 +10,7 @@
 #include "platform/project/project_file.h"
 #include "platform/supervisor/command_port.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/periodic.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -31,6 +32,41 @@ constexpr std::chrono::seconds kKilledGroupTimeout{5};
 constexpr std::size_t kMaxOutputBatchLines = 128;
 constexpr std::chrono::milliseconds kOutputBatchDelay{1};
 constexpr std::size_t kIdSuffixBytes = 6;
+constexpr std::chrono::seconds kSecretFilesInterval{1};
+
+std::vector<std::filesystem::path> released_secret_files(const InstanceOptions& options) {
+  constexpr std::string_view kReference = "${file:";
+  std::vector<std::filesystem::path> files;
+  for (const auto& [name, written] : options.released_variables) {
+    for (std::string_view rest = written; rest.contains(kReference);) {
+      rest.remove_prefix(rest.find(kReference) + kReference.size());
+      files.push_back(std::filesystem::path(options.project_folder) / take_until(rest, '}'));
+    }
+  }
+  return files;
+}
+
+// Blocks.
+Result<ProcessOptions> read_secret_files_again(const InstanceOptions& options) {
+  std::error_code ignored;
+  for (const std::filesystem::path& file : released_secret_files(options)) {
+    if (std::filesystem::is_other(file, ignored))
+      return fail(Error::failed_precondition("{} is a pipe, which can be read only once; use a file", file.string()));
+  }
+  return options.expanded_program();
+}
+
+std::vector<std::string> changed_variables(const Environment& released, const Environment& given,
+                                           const Environment& now) {
+  std::vector<std::string> changed;
+  for (const auto& [name, written] : released) {
+    if (given.at(name) == now.at(name)) continue;
+    // A file that is being written is empty at first.
+    if (now.at(name).empty()) return {};
+    changed.push_back(name);
+  }
+  return changed;
+}
 
 Result<> create_own_directory(const std::string& path) {
   std::error_code failed;
@@ -187,7 +223,9 @@ Task<ProcessExit> SupervisedInstance::run_once() {
   port_ = port.number;
   ControlGroup group;
   co_await group.create(options_.controllers, id, options_.limits);
+  std::optional<Environment> given;
   if (!is_adopted) {
+    given = expanded.environment;
     ProcessOptions program = options_for(std::move(expanded), id);
     program.control_groups = group.member_files();
     process_ = co_await Process::start(program);
@@ -195,8 +233,9 @@ Task<ProcessExit> SupervisedInstance::run_once() {
     id_.set(std::move(id));
   }
   // The end of the output says nothing about the program: its children may hold the pipe open.
-  (void)co_await with_scope([this](Scope& scope) -> Task<> {
+  (void)co_await with_scope([this, &given](Scope& scope) -> Task<> {
     scope.go([this] { return show_output(); });
+    scope.go([this, &given] { return watch_secret_files(given); });
     co_await race(wait_for_exit(), run_hook());
     co_await end_group();
     scope.cancel();
@@ -209,6 +248,30 @@ Task<ProcessExit> SupervisedInstance::run_once() {
         fmt::format("ran out of memory (limits.memory is {}) and {}", options_.limits.memory.text(), exit.to_string());
   }
   co_return exit;
+}
+
+Task<> SupervisedInstance::watch_secret_files(std::optional<Environment> given) {
+  if (released_secret_files(options_).empty()) co_return;
+  const Defer forget([this] { outdated_variables_.clear(); });
+  // A copy, since set_variable() may be called during a read.
+  const InstanceOptions options = options_;
+  Environment seen;
+  std::string reported;
+  for (;;) {
+    const Result<ProcessOptions> now =
+        co_await blocking([&options] { return read_secret_files_again(options); }).result();
+    if (!now && now.error().code() == Code::kCancelled) co_return;
+    const std::string problem = now ? std::string() : now.error().message();
+    if (std::exchange(reported, problem) != problem && !now)
+      terminal_->note(options.label, "keeps its previous secrets: " + problem, Tone::kWarning);
+    if (now && !given) given = now->environment;
+    outdated_variables_.clear();
+    // A file that is being written keeps changing.
+    if (now && given && now->environment == seen)
+      outdated_variables_ = changed_variables(options.released_variables, *given, seen);
+    seen = now ? now->environment : Environment();
+    co_await skerry::internal::pause_between_rounds(kSecretFilesInterval);
+  }
 }
 
 Task<> SupervisedInstance::end_group() {

@@ -137,6 +137,8 @@ class SupervisedInstance {
   /// The time until which the current process has said that its start is making progress.
   std::chrono::steady_clock::time_point progressing_until() const { return progressing_until_; }
   const InstanceOptions& options() const { return options_; }
+  /// The variables of its release whose files have changed since the current process started.
+  const std::vector<std::string>& outdated_variables() const { return outdated_variables_; }
   /// For the processes that start from now on.
   void set_variable(const std::string& name, const std::string& value) { options_.program.environment[name] = value; }
 
@@ -144,6 +146,8 @@ class SupervisedInstance {
   Task<std::shared_ptr<const void>> wait_for_turn();
   Task<ProcessExit> run_once();
   ProcessOptions options_for(ProcessOptions program, const std::string& id) const;
+  /// `given` is unknown for an adopted process.
+  Task<> watch_secret_files(std::optional<Environment> given);
   Task<> wait_for_exit();
   Task<> run_hook();
   Task<> end_group();
@@ -158,6 +162,7 @@ class SupervisedInstance {
   const InstanceHooks hooks_;
   const Live<std::string> id_{std::string()};
   std::unique_ptr<Process> process_;
+  std::vector<std::string> outdated_variables_;
   LastLines last_lines_;
   std::uint16_t port_ = 0;
   std::chrono::nanoseconds last_run_{0};

@@ -465,6 +465,17 @@ void SupervisedService::restart(const Result<Environment>& current) {
   replace_all();
 }
 
+std::set<std::string> SupervisedService::outdated_released_variables() const {
+  std::set<std::string> names;
+  if (entry_.once) return names;
+  for (const auto& instance : instances_) {
+    if (instance->is_outdated || instance->is_retiring()) continue;
+    const std::vector<std::string>& own = instance->process().outdated_variables();
+    names.insert(own.begin(), own.end());
+  }
+  return names;
+}
+
 void SupervisedService::replace_all() {
   is_restarting_ = is_restarting_ || std::ranges::any_of(instances_, &MonitoredInstance::is_serving);
   for (const auto& instance : instances_) {

@@ -8,6 +8,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -87,6 +88,8 @@ class SupervisedService {
   std::uint32_t desired() const { return goal().desired(); }
   /// What the instances get until the next restart(). Empty before set_plan().
   const Environment& environment() const { return (next_plan_ ? *next_plan_ : plan_).instance.program.environment; }
+  /// The variables of a release whose files have changed, in instances that are not being replaced yet.
+  std::set<std::string> outdated_released_variables() const;
   /// How the gateway must call the instances, which may still be those of an earlier entry.
   bool is_http1() const { return is_held_ ? speaks_http1(entry_) : plan_.speaks_http1; }
   /// How long an instance that stops may take to finish its requests.

@@ -389,8 +389,10 @@ Task<> Supervisor::follow_secrets() {
   for (std::string reported;;) {
     co_await skerry::internal::pause_between_rounds(kSecretsInterval);
     if (std::ranges::none_of(settings_->project.services, &ServiceEntry::restart_on_secret_change)) continue;
-    if (!has_secret_files(*settings_)) continue;
-    const Result<> followed = co_await restart_for_new_secrets(&seen).result();
+    Result<> followed;
+    if (has_secret_files(*settings_)) followed = co_await restart_for_new_secrets(&seen).result();
+    Result<> released = co_await restart_for_released_secrets().result();
+    if (followed) followed = std::move(released);
     const std::string problem = followed ? std::string() : followed.error().message();
     if (std::exchange(reported, problem) == problem || followed) continue;
     context_.terminal->say("warning: services keep their previous secrets: " + problem);
@@ -422,6 +424,23 @@ Task<> Supervisor::restart_for_new_secrets(std::map<std::string, Environment>* s
         {"restart", entry.name}, entry.name,
         fmt::format("restarting, because the file for {} has changed", fmt::join(variables, ", ")));
     find(entry.name)->restart(wanted);
+  }
+}
+
+// Each process reads these files as it starts.
+Task<> Supervisor::restart_for_released_secrets() {
+  const std::vector<ServicePtr> services = services_;
+  for (const ServicePtr& service : services) {
+    if (!service->entry().restart_on_secret_change || service->outdated_released_variables().empty()) continue;
+    const std::string name = service->entry().name;
+    const std::string trouble = co_await registry_trouble(registry(), name);
+    if (!trouble.empty()) co_await Error::unavailable("{}, so their restart waits for it", trouble);
+    const std::set<std::string> variables = service->outdated_released_variables();
+    if (variables.empty()) continue;
+    context_.terminal->note_change(
+        {"restart", name}, name,
+        fmt::format("restarting, because the file for {} has changed", fmt::join(variables, ", ")));
+    service->restart(service->environment());
   }
 }
 

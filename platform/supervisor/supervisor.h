@@ -128,6 +128,7 @@ class Supervisor {
   Task<> follow_secrets();
   /// `seen` has each service's variables at the previous call.
   Task<> restart_for_new_secrets(std::map<std::string, Environment>* seen);
+  Task<> restart_for_released_secrets();
   Task<> stop_after_dependents(SupervisedService* service);
   void add_registrations(ProjectService& status) const;
   ProjectService unmanaged_status(const std::string& name) const;
