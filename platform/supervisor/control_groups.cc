@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <sys/sysinfo.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -72,7 +73,20 @@ void enable_for_children(Result<Controller>& controller, const std::string& name
   if (!done) controller = fail(std::move(done));
 }
 
+const char* swap_limit_file(const Controller& memory) {
+  return memory.is_version_2 ? "memory.swap.max" : "memory.memsw.limit_in_bytes";
+}
+
+bool lacks_control_file(const std::filesystem::path& path) {
+  return ::access(path.c_str(), F_OK) != 0 && errno == ENOENT;
+}
+
 }  // namespace
+
+bool machine_has_swap() {
+  struct sysinfo machine{};
+  return ::sysinfo(&machine) == 0 && machine.totalswap > 0;
+}
 
 Controllers take_over_control_groups(std::string_view membership, const std::filesystem::path& mount) {
   Controllers own{find_own_group(membership, mount, "memory"), find_own_group(membership, mount, "cpu")};
@@ -81,10 +95,17 @@ Controllers take_over_control_groups(std::string_view membership, const std::fil
   return own;
 }
 
-std::vector<std::string> unenforced_limits(const ResourceLimits& limits, const Controllers& controllers) {
+std::vector<std::string> unenforced_limits(const ResourceLimits& limits, const Controllers& controllers,
+                                           bool has_swap) {
   std::vector<std::string> found;
   if (limits.memory.value != 0 && !controllers.memory)
     found.push_back("limits.memory has no effect: " + controllers.memory.error().message());
+  if (limits.memory.value != 0 && controllers.memory && has_swap &&
+      lacks_control_file(controllers.memory->directory / swap_limit_file(*controllers.memory))) {
+    found.emplace_back(
+        "limits.memory does not limit swap: the kernel does not account for it; boot with swapaccount=1, or turn swap "
+        "off");
+  }
   if (limits.cpus != 0 && !controllers.cpu)
     found.push_back("limits.cpus has no effect: " + controllers.cpu.error().message());
   if (limits.open_files > open_files_allowed()) {
@@ -121,6 +142,10 @@ Result<> ControlGroup::set(const std::filesystem::path& file, const std::string&
   return write_control_file(file, value);
 }
 
+Result<> ControlGroup::set_if_present(const std::filesystem::path& file, const std::string& value) {
+  return lacks_control_file(file) ? Result<>() : set(file, value);
+}
+
 Result<> ControlGroup::create(const Controllers& controllers, const std::string& name, const ResourceLimits& limits) {
   if (limits.memory.value != 0 && controllers.memory) {
     const bool is_2 = controllers.memory->is_version_2;
@@ -128,9 +153,10 @@ Result<> ControlGroup::create(const Controllers& controllers, const std::string&
     const std::string bytes = std::to_string(limits.memory.value);
     if (Result<> done = set(group / (is_2 ? "memory.max" : "memory.limit_in_bytes"), bytes); !done) return done;
     memory_events_ = group / (is_2 ? "memory.events" : "memory.oom_control");
-    // The first needs swap accounting, and the second Linux 4.19.
-    (void)set(group / (is_2 ? "memory.swap.max" : "memory.memsw.limit_in_bytes"), is_2 ? "0" : bytes);
-    if (is_2) (void)set(group / "memory.oom.group", "1");
+    // The first needs swap accounting, and the second version 2 and Linux 4.19.
+    Result<> done = set_if_present(group / swap_limit_file(*controllers.memory), is_2 ? "0" : bytes);
+    if (done) done = set_if_present(group / "memory.oom.group", "1");
+    if (!done) return done;
   }
   if (limits.cpus == 0 || !controllers.cpu) return {};
   return set(controllers.cpu->directory / name / (controllers.cpu->is_version_2 ? "cpu.max" : "cpu.cfs_quota_us"),

@@ -32,8 +32,11 @@ struct Controllers {
 /// processes is left untouched, so call it before the first child starts.
 Controllers take_over_control_groups(std::string_view membership, const std::filesystem::path& mount);
 
+bool machine_has_swap();
+
 /// One sentence for each limit that will not take effect.
-std::vector<std::string> unenforced_limits(const ResourceLimits& limits, const Controllers& controllers);
+std::vector<std::string> unenforced_limits(const ResourceLimits& limits, const Controllers& controllers,
+                                           bool has_swap = machine_has_swap());
 
 /// What counts against the memory limit of the group `name`, without the file cache. Unset if there is no such group.
 std::optional<std::uint64_t> used_memory(const Controller& memory, const std::string& name);
@@ -55,6 +58,7 @@ class ControlGroup {
 
  private:
   Result<> set(const std::filesystem::path& file, const std::string& value);
+  Result<> set_if_present(const std::filesystem::path& file, const std::string& value);
 
   std::vector<std::filesystem::path> directories_;
   std::filesystem::path memory_events_;

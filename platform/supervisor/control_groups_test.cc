@@ -37,7 +37,7 @@ TEST_F(ControlGroups, version_2_enforces_what_is_delegated_and_reports_the_rest)
   const Controllers own = take_over_control_groups("0::/unit\n", root_.path());
   EXPECT_EQ(get("unit/platform/cgroup.procs"), "0");
   EXPECT_EQ(get("unit/cgroup.subtree_control"), "+memory");
-  EXPECT_TRUE(unenforced_limits(limits_, own).at(0).contains("lacks the cpu controller"));
+  EXPECT_TRUE(unenforced_limits(limits_, own, false).at(0).contains("lacks the cpu controller"));
   ControlGroup group;
   ASSERT_TRUE(group.create(own, "a", limits_));
   EXPECT_EQ(get("unit/a/memory.max"), "16777216");
@@ -58,6 +58,24 @@ TEST_F(ControlGroups, version_1_leaves_a_shared_group_untouched) {
   ASSERT_TRUE(group.create(own, "a", limits_));
   EXPECT_EQ(get("cpu/unit/a/cpu.cfs_quota_us"), "25000");
   EXPECT_FALSE(exists(root_.path() / "memory/session/a"));
+}
+
+TEST_F(ControlGroups, swap_that_cannot_be_limited_is_reported) {
+  const Controllers own{.memory = Controller{root_.path()}};
+  const ResourceLimits limits{.memory = {1 << 24}};
+  EXPECT_TRUE(unenforced_limits(limits, own, false).empty());
+  EXPECT_TRUE(unenforced_limits(limits, own, true).at(0).contains("does not limit swap"));
+  for (const char* name : {"memory.swap.max", "a/memory.max", "a/memory.swap.max", "b/memory.max"}) put(name);
+  EXPECT_TRUE(unenforced_limits(limits, own, true).empty());
+  ControlGroup limited;
+  ASSERT_TRUE(limited.create(own, "a", limits));
+  EXPECT_EQ(get("a/memory.swap.max"), "0");
+
+  std::filesystem::create_directory(root_.path() / "b/memory.swap.max");
+  ControlGroup unlimited;
+  const Result<> refused = unlimited.create(own, "b", limits);
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().message().contains("memory.swap.max"));
 }
 
 TEST_F(ControlGroups, the_memory_that_counts_against_a_limit_is_without_the_file_cache) {

@@ -30,10 +30,9 @@ Result<RestartRule> RestartRule::parse(std::string_view text) {
 }
 
 void ResourceLimits::declare(Fields& fields) {
-  fields.add(
-      "memory", memory,
-      "The memory of an instance, which is killed if it needs more; 0 is no limit. Its child processes and its "
-      "sidecar count too. Outside Kubernetes, it needs `--cgroups`. Swap counts only if the kernel accounts for it.");
+  fields.add("memory", memory,
+             "The memory of an instance, which is killed if it needs more; 0 is no limit. Its child processes and its "
+             "sidecar count too. Outside Kubernetes, it needs `--cgroups`.");
   if (memory.value != 0 && memory.value < kMinMemoryLimitBytes)
     fields.refuse("memory", "expected at least 4MiB, with a unit");
   fields.add("cpus", cpus,
