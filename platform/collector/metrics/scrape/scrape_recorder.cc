@@ -7,16 +7,34 @@
 #include <array>
 #include <chrono>
 #include <deque>
+#include <iterator>
 #include <unordered_set>
 #include <utility>
 
 namespace skerry::platform::collector {
 namespace {
 
+// A longer gap between two scrapes may be a jump of the clock.
+constexpr std::chrono::milliseconds kMaxFirstZeroAge = std::chrono::minutes(5);
+
 std::vector<std::string_view> series_lines(std::string_view text) {
   std::vector<std::string_view> lines;
   for (; !text.empty(); text.remove_prefix(lines.back().size() + 1)) lines.push_back(text.substr(0, text.find('\n')));
   return lines;
+}
+
+// What objectives are measured by. A process never drops one of these series, so a new one has begun at zero. That is
+// not true of every counter: an exporter may leave one out of a scrape.
+bool counts_requests(std::string_view series) {
+  static constexpr std::array<std::string_view, 6> kPrefixes{"http_server_request_duration_seconds_",
+                                                             "grpc_server_handled_total",
+                                                             "grpc_server_handling_seconds_",
+                                                             "gateway_attempts_total",
+                                                             "gateway_attempt_seconds_",
+                                                             "gateway_upstream_failures_total"};
+  const std::string_view name = series.substr(0, series.find('{'));
+  return std::ranges::any_of(kPrefixes, [name](std::string_view prefix) { return name.starts_with(prefix); }) &&
+         (name.ends_with("_total") || name.ends_with("_count") || name.ends_with("_sum") || name.ends_with("_bucket"));
 }
 
 std::string warning_about(const WriteReport& report) {
@@ -67,6 +85,23 @@ std::unordered_set<Labels, HashLabels> ScrapeRecorder::vanished(std::string_view
   return gone;
 }
 
+// Without a zero before it, rate() would miss the first value, such as the first errors of a route.
+std::vector<LabelledSample> ScrapeRecorder::first_zeros(Timestamp time, const Exposition& exposition) const {
+  if (!previous_time_ || *previous_time_ >= time || time - *previous_time_ > kMaxFirstZeroAge.count()) return {};
+  std::unordered_set<std::string_view> known;
+  for (const std::string_view line : series_lines(previous_)) {
+    if (counts_requests(line)) known.insert(line);
+  }
+  std::vector<LabelledSample> zeros;
+  for (const ExposedSample& sample : exposition.samples) {
+    if (sample.time || sample.histogram || !counts_requests(sample.series_text)) continue;
+    if (known.erase(sample.series_text) == 0) zeros.push_back({&sample.labels, {*previous_time_, 0.0}});
+  }
+  // A line has vanished, so a new one may continue its series.
+  if (!known.empty()) zeros.clear();
+  return zeros;
+}
+
 Result<WriteReport> ScrapeRecorder::write_samples(Timestamp time, Exposition exposition) {
   std::string current;
   current.reserve(previous_.size());
@@ -80,6 +115,8 @@ Result<WriteReport> ScrapeRecorder::write_samples(Timestamp time, Exposition exp
   std::vector<LabelledSample> samples;
   samples.reserve(gone.size() + exposition.samples.size());
   for (const Labels& labels : gone) samples.push_back({&labels, {time, stale_marker()}});
+  if (current != previous_) std::ranges::copy(first_zeros(time, exposition), std::back_inserter(samples));
+  const std::size_t first_exposed = samples.size();
   std::vector<LabelledExemplar> exemplars;
   for (ExposedSample& sample : exposition.samples) {
     samples.push_back({&sample.labels, {sample.time.value_or(time), sample.value}, sample.histogram.get()});
@@ -91,11 +128,13 @@ Result<WriteReport> ScrapeRecorder::write_samples(Timestamp time, Exposition exp
     // Nor does a series that the store has no room for.
     current.clear();
     for (std::size_t i = 0; i < exposition.samples.size(); ++i) {
-      const auto position = static_cast<std::uint32_t>(gone.size() + i);
+      const auto position = static_cast<std::uint32_t>(first_exposed + i);
       if (!std::ranges::binary_search(report->rejected, position)) remember(exposition.samples[i]);
     }
   }
   previous_ = std::move(current);
+  previous_time_ = time;
+  if (exposition.samples.empty() || report->has_reached_a_limit()) previous_time_.reset();
   return report;
 }
 

@@ -5,10 +5,12 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <unordered_set>
+#include <vector>
 
 #include "platform/collector/metrics/scrape/exposition.h"
 #include "platform/collector/metrics/scrape/scrape_job.h"
@@ -50,6 +52,8 @@ class ScrapeRecorder {
   bool rewrite(Labels& labels) const;
   /// Returns the labels of the series that are in previous_, but not in `current`, which lists those of `exposition`.
   std::unordered_set<Labels, HashLabels> vanished(std::string_view current, const Exposition& exposition) const;
+  /// The zeros, at the time of the last scrape, of the counters of requests that have appeared since.
+  std::vector<LabelledSample> first_zeros(Timestamp time, const Exposition& exposition) const;
   Result<WriteReport> write_samples(Timestamp time, Exposition exposition);
   Result<> write_report(Timestamp time, Report report);
 
@@ -62,6 +66,8 @@ class ScrapeRecorder {
   std::string warning_;
   /// One line per series of the last scrape, which takes a fraction of the memory of their Labels.
   std::string previous_;
+  /// The time of that scrape, if previous_ has all of its series.
+  std::optional<Timestamp> previous_time_;
   bool has_reported_ = false;
 };
 

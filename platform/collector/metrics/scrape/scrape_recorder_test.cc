@@ -82,6 +82,26 @@ TEST_F(ScrapeTest, relabelling_comes_before_the_sample_limit_and_decides_what_go
   EXPECT_EQ(newest("up").at(kOrderJob), 1);
 }
 
+TEST_F(ScrapeTest, a_counter_of_requests_that_appears_between_two_scrapes_begins_at_zero) {
+  const auto errors = [](const std::string& code) { return "grpc_server_handled_total{code=\"" + code + "\"} 40\n"; };
+  const auto first_value = [this](const std::string& code) {
+    return select({Matcher::equal("code", code)}).begin()->second.front().value;
+  };
+  ScrapeRecorder recorder(*store_, {{"job", "order"}}, 100);
+  ASSERT_TRUE(record(recorder, errors("old")));
+  ASSERT_TRUE(record(recorder, errors("old") + errors("new") + "other_total{code=\"other\"} 40\n"));
+  EXPECT_EQ(recorder.warning(), "");
+  EXPECT_EQ(first_value("new"), 0);
+  EXPECT_EQ(first_value("old"), 40) << "the process may be much older than the first scrape";
+  EXPECT_EQ(first_value("other"), 40);
+
+  ASSERT_TRUE(record(recorder, errors("old") + errors("renamed")));
+  EXPECT_EQ(first_value("renamed"), 40);
+  ASSERT_FALSE(record(recorder, "broken"));
+  ASSERT_TRUE(record(recorder, errors("unseen")));
+  EXPECT_EQ(first_value("unseen"), 40);
+}
+
 TEST_F(ScrapeTest, up_is_recorded_even_at_the_series_limit) {
   settings_.max_series = 2;
   reopen();
