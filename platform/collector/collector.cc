@@ -90,6 +90,7 @@ AnalysisSettings analysis_settings(const TelemetrySettings& settings) {
 // Everything besides the trace store. A part may use the parts above it.
 struct Collector::Parts {
   std::unique_ptr<LogsPart> logs;
+  std::unique_ptr<OtlpLogWriter> log_writer;
   /// Its store() is the SeriesStorage of the other parts.
   std::unique_ptr<MetricsService> metrics;
   std::unique_ptr<RuleStorage> rule_storage;
@@ -107,8 +108,9 @@ struct Collector::Parts {
 Task<> Collector::open_parts() {
   background_->add("receiver", [this] { return receiver_->keep_logging_unreadable(); });
   parts_->logs = co_await LogsPart::open(options_.data / "logs", log_store_settings(options_.settings));
+  parts_->log_writer = std::make_unique<OtlpLogWriter>(parts_->logs->store());
   receiver_->accept_logs([this](const OtlpLogsRequest& request) -> Result<AppendOutcome> {
-    LogAppendOutcome outcome = append_otlp_logs(parts_->logs->store(), request);
+    LogAppendOutcome outcome = parts_->log_writer->append(request);
     // Senders do not retry a partial success.
     if (!outcome.disk_error.empty()) return fail(Error::unavailable("{}; retry later", outcome.disk_error));
     return AppendOutcome{outcome.accepted, outcome.rejected, std::move(outcome.message)};

@@ -34,9 +34,10 @@ class LogApiTest : public fixtures::LogStoreFixture {
   LogAppendOutcome export_logs(const std::string& text) {
     opentelemetry::proto::collector::logs::v1::ExportLogsServiceRequest request;
     EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(text, &request));
-    return append_otlp_logs(*store_, request);
+    return writer_.append(request);
   }
 
+  OtlpLogWriter writer_{*store_};
   LogSearcher searcher_{*store_};
   http::Routes routes_;
 };
@@ -59,6 +60,20 @@ TEST_F(LogApiTest, shows_every_part_of_an_otlp_record) {
     "level":"warning","service":"cart","instance":"c1","trace_id":"30313233343536373839616263646566",
     "span_id":"3031323334353637","message":"low","resource":{"process.pid":7},"fields":{"n":1.5,"raw":"aGk=",
     "list":[true,null],"http.status":200,"event.name":"stock","otel.scope.name":"app"}})"));
+}
+
+TEST_F(LogApiTest, a_request_that_is_repeated_after_a_full_disk_stores_each_line_once) {
+  const auto from = [](const std::string& service, const std::string& message) {
+    return "resource_logs { resource { attributes { key: 'service.name' value { string_value: '" + service +
+           "' } } } scope_logs { log_records { body { string_value: '" + message + "' } } } }";
+  };
+  const std::string request = from("user", "short") + from("order", std::string(8000, 'x')) + from("cart", "last");
+  disk_.set_capacity(4000);
+  for (int attempt = 0; attempt < 3; ++attempt) EXPECT_NE(export_logs(request).disk_error, "");
+  disk_.set_capacity(1'000'000);
+  EXPECT_EQ(export_logs(request).disk_error, "");
+  EXPECT_EQ(messages_of(store_->search({}, {.order = LogOrder::kArrival})),
+            (Texts{"short", std::string(8000, 'x'), "last"}));
 }
 
 TEST_F(LogApiTest, takes_a_missing_severity_from_the_attributes_or_the_body) {

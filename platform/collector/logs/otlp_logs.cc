@@ -4,6 +4,8 @@
 #include <opentelemetry/proto/collector/logs/v1/logs_service.pb.h>
 
 #include <algorithm>
+#include <functional>
+#include <string>
 #include <utility>
 
 #include "platform/collector/logs/loki/line_parsers.h"
@@ -13,10 +15,12 @@
 namespace skerry::platform::collector {
 namespace {
 
+using opentelemetry::proto::collector::logs::v1::ExportLogsServiceRequest;
 using opentelemetry::proto::common::v1::AnyValue;
 using opentelemetry::proto::logs::v1::LogRecord;
 using OtlpLogAttributes = google::protobuf::RepeatedPtrField<opentelemetry::proto::common::v1::KeyValue>;
 
+constexpr std::size_t kMaxInterruptedLogRequests = 1024;
 // Lines can be much larger than their records, so a large request is stored in parts.
 constexpr std::size_t kMaxConvertedBytes = 1024 * 1024;
 // A map under a longer key is kept as JSON, because flattening would repeat the key for each member.
@@ -160,21 +164,23 @@ LogLine log_line_of(const LogRecord& record, const std::shared_ptr<const LogSour
   return line;
 }
 
-}  // namespace
-
-LogAppendOutcome append_otlp_logs(LogStore& store,
-                                  const opentelemetry::proto::collector::logs::v1::ExportLogsServiceRequest& request) {
+// Begins at the record `next`, and after a disk error leaves there the first one that is still to be stored. Each part
+// has the lines of one service, because the store keeps their order.
+LogAppendOutcome append_records(LogStore& store, const ExportLogsServiceRequest& request, std::size_t& next) {
   LogAppendOutcome total;
   std::vector<LogLine> lines;
   std::size_t bytes = 0;
   const auto flush = [&] {
+    const std::size_t count = lines.size();
     LogAppendOutcome outcome = store.append(std::exchange(lines, {}));
     total.accepted += outcome.accepted;
     total.rejected += outcome.rejected;
     if (total.message.empty()) total.message = std::move(outcome.message);
-    if (total.disk_error.empty()) total.disk_error = std::move(outcome.disk_error);
+    total.disk_error = std::move(outcome.disk_error);
+    next += total.disk_error.empty() ? count : outcome.accepted;
     bytes = 0;
   };
+  std::size_t position = 0;
   for (const auto& resource_logs : request.resource_logs()) {
     const std::shared_ptr<const LogSource> source = log_source_of(resource_logs.resource().attributes());
     for (const auto& scope_logs : resource_logs.scope_logs()) {
@@ -182,14 +188,41 @@ LogAppendOutcome append_otlp_logs(LogStore& store,
         return attribute.key() == kPrintedJsonAttribute;
       });
       for (const LogRecord& record : scope_logs.log_records()) {
+        if (position++ < next) continue;
+        if (!lines.empty() && (bytes >= kMaxConvertedBytes || lines.back().source->service != source->service)) flush();
+        if (!total.disk_error.empty()) return total;
         bytes += lines.emplace_back(log_line_of(record, source, scope_logs.scope().name())).bytes();
         lines.back().printed_json = is_printed_json ? PrintedJson::kYes : PrintedJson::kNo;
-        if (bytes >= kMaxConvertedBytes) flush();
       }
     }
   }
   flush();
   return total;
+}
+
+std::size_t hash_of_logs(const ExportLogsServiceRequest& request) {
+  return std::hash<std::string>()(request.SerializeAsString());
+}
+
+}  // namespace
+
+LogAppendOutcome OtlpLogWriter::append(const ExportLogsServiceRequest& request) {
+  std::size_t next = 0;
+  std::unique_lock lock(mutex_);
+  if (!interrupted_.empty()) {
+    if (const auto found = interrupted_.find(hash_of_logs(request)); found != interrupted_.end()) {
+      next = found->value;
+      interrupted_.erase(found);
+    }
+  }
+  lock.unlock();
+  LogAppendOutcome outcome = append_records(store_, request, next);
+  if (outcome.disk_error.empty() || next == 0) return outcome;
+  const std::size_t hash = hash_of_logs(request);
+  lock.lock();
+  if (!interrupted_.contains(hash)) interrupted_.insert(hash, next);
+  if (interrupted_.size() > kMaxInterruptedLogRequests) interrupted_.erase(interrupted_.begin());
+  return outcome;
 }
 
 }  // namespace skerry::platform::collector
