@@ -52,20 +52,11 @@ Result<ProcessOptions> read_secret_files_again(const InstanceOptions& options) {
   for (const std::filesystem::path& file : released_secret_files(options)) {
     if (std::filesystem::is_other(file, ignored))
       return fail(Error::failed_precondition("{} is a pipe, which can be read only once; use a file", file.string()));
+    // `fetch-secret >token` empties the file long before it writes it.
+    if (std::filesystem::file_size(file, ignored) == 0)
+      return fail(Error::failed_precondition("{} is empty", file.string()));
   }
   return options.expanded_program();
-}
-
-std::vector<std::string> changed_variables(const Environment& released, const Environment& given,
-                                           const Environment& now) {
-  std::vector<std::string> changed;
-  for (const auto& [name, written] : released) {
-    if (given.at(name) == now.at(name)) continue;
-    // A file that is being written is empty at first.
-    if (now.at(name).empty()) return {};
-    changed.push_back(name);
-  }
-  return changed;
 }
 
 Result<> create_own_directory(const std::string& path) {
@@ -267,8 +258,11 @@ Task<> SupervisedInstance::watch_secret_files(std::optional<Environment> given) 
     if (now && !given) given = now->environment;
     outdated_variables_.clear();
     // A file that is being written keeps changing.
-    if (now && given && now->environment == seen)
-      outdated_variables_ = changed_variables(options.released_variables, *given, seen);
+    if (now && given && now->environment == seen) {
+      for (const auto& [name, written] : options.released_variables) {
+        if (given->at(name) != seen.at(name)) outdated_variables_.push_back(name);
+      }
+    }
     seen = now ? now->environment : Environment();
     co_await skerry::internal::pause_between_rounds(kSecretFilesInterval);
   }
