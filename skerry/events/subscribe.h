@@ -120,9 +120,8 @@ struct SubscribeOptions {
   /// Whether an event that keeps failing for a second leaves its partition and waits in the database, with the later
   /// events of its key behind it. Otherwise it waits in memory and holds back the partition's committed offset.
   /// Attempts, delays and unavailable_timeout then outlast restarts, and delays are rounded up to a second. Each event
-  /// costs one more read, and the consumer lag leaves queued events out. An instance without the option still drains a
-  /// queue that it finds at its start. So if a rolling update turns it off while skerry_events_queued_retries is not 0,
-  /// restart once more.
+  /// costs one more read, and the consumer lag leaves queued events out. An instance without the option still uses the
+  /// queue if it finds events there.
   bool retry_queue = false;
   /// A partition is paused while this many of its events are in the retry queue.
   std::size_t max_queued_retries = 100'000;

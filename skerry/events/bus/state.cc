@@ -87,9 +87,8 @@ durable::Statements due_times_of(const GroupParts& parts) {
   durable::Statements queries{{"select 0 from skerry_unsent_dead_letters limit 1"}};
   for (const auto& [topic, subscription] : parts.topics) {
     const SubscribeOptions& options = subscription.options;
-    if (options.retry_queue)
-      queries.push_back(
-          {"select min(due_at) from skerry_retries where consumer = ? and topic = ?", sql::values(parts.group, topic)});
+    queries.push_back(
+        {"select min(due_at) from skerry_retries where consumer = ? and topic = ?", sql::values(parts.group, topic)});
     if (options.ordering != Ordering::kBySequence || options.park_limit > std::chrono::years(100)) continue;
     queries.push_back({fmt::format("select min(parked_at) + {} from skerry_parked where consumer = ? and topic = ?",
                                    options.park_limit.count()),
@@ -191,10 +190,11 @@ Task<> BusState::check_holds(std::string topic, std::string group) {
 }
 
 // A topic may be re-created with fewer partitions.
-Task<> BusState::check_retry_queue(std::string topic, std::string group) {
+Task<> BusState::check_retry_queue(const Subscriber* subscriber, std::string topic, std::string group) {
   const RetryQueue queue(*options_.database, group);
   for (;;) {
     co_await skerry::internal::pause_between_rounds(kRetryQueueCheckInterval);
+    if (!subscriber->uses_retry_queue(topic)) continue;
     const Result<> checked = co_await fold_retry_queue(&queue, *admin_, topic).result();
     if (checked) continue;
     log::warning("cannot check whether the partitions in the retry queue still exist",
@@ -233,13 +233,6 @@ Task<> BusState::work(Scope& scope, Channel<bool> stop) {
 
 Task<> BusState::join_group(std::string group, Topics topics, Channel<bool> stop, Channel<bool> assigned) {
   if (database_check_) co_await database_check_->verify(group, false);
-  for (auto& [topic, subscription] : topics) {
-    if (options_.database == nullptr || subscription.options.retry_queue) continue;
-    // An earlier version of the service may have left events in the queue.
-    const RetryQueue queue(*options_.database, group);
-    const Result<bool> left = co_await queue.has_events(topic).result();
-    subscription.options.retry_queue = left.value_or(true);
-  }
   // A member is shielded: it sees cancellation as `stop` and shuts down gracefully.
   co_await shielded(std::chrono::nanoseconds::max(),
                     serve_group(std::move(group), std::move(topics), std::move(stop), std::move(assigned)));
@@ -331,7 +324,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   if (watches_keys) tasks.push_back(moved_keys.run());
   if (store) tasks.push_back(durable::keep_on_agenda(store->database, due_times_of(handler.parts())));
   for (const auto& [topic, subscription] : handler.parts().topics) {
-    if (store && subscription.options.retry_queue) tasks.push_back(check_retry_queue(topic, handler.parts().group));
+    if (store) tasks.push_back(check_retry_queue(&subscriber, topic, handler.parts().group));
   }
   co_await race(std::move(tasks));
 }

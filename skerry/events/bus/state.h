@@ -24,6 +24,8 @@
 
 namespace skerry::events::internal {
 
+class Subscriber;
+
 class BusState {
  public:
   explicit BusState(BusOptions options);
@@ -52,7 +54,7 @@ class BusState {
   Task<> relay();
   Task<> resend_dead_letters();
   Task<> check_holds(std::string topic, std::string group);
-  Task<> check_retry_queue(std::string topic, std::string group);
+  Task<> check_retry_queue(const Subscriber* subscriber, std::string topic, std::string group);
 
   const BusOptions options_;
   EventMetrics metrics_;

@@ -9,8 +9,23 @@
 
 namespace skerry::events::internal {
 
+RetryGate::RetryGate(GroupHandler& handler, std::chrono::milliseconds max_in_place_delay)
+    : handler_(handler), max_in_place_delay_(max_in_place_delay) {
+  for (const auto& [topic, subscription] : handler.parts().topics)
+    uses_queue_[topic] = subscription.options.retry_queue;
+}
+
+Task<> RetryGate::adopt_leftovers() {
+  if (handler_.parts().store == nullptr) co_return;
+  for (auto& [topic, is_used] : uses_queue_) {
+    if (is_used) continue;
+    const Result<bool> left = co_await queue().has_events(topic).result();
+    is_used = left.value_or(true);
+  }
+}
+
 Task<Outcome> RetryGate::handle(Delivery delivery) {
-  if (handler_.parts().topics.at(delivery.record.topic).options.retry_queue) {
+  if (uses_queue(delivery.record.topic)) {
     const std::optional<Redrive> redrive = redrive_of(delivery.record).value_or(std::nullopt);
     if (!redrive || redrive->action == Redrive::Action::kHandle) return handle_in_turn(std::move(delivery));
   }

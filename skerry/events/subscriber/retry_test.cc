@@ -105,6 +105,18 @@ TEST_F(SubscriberRetryTest, a_failing_key_leaves_its_partition_and_keeps_its_ord
   });
 }
 
+TEST_F(SubscriberRetryTest, a_member_without_the_option_takes_over_the_queue_with_the_partition) {
+  run([this](Bench& bench) -> Task<> {
+    use_queue(bench);
+    subscribe(bench, Code::kUnavailable);
+    bench.publish("bad", "a");
+    co_await bench.with_member([&] { return until_queued(bench, 1); });
+    bench.options.retry_queue = false;
+    bench.publish("later", "a");
+    co_await expect_once_healed(bench, 2, {"bad", "later"});
+  });
+}
+
 TEST_F(SubscriberRetryTest, a_queued_event_uses_up_its_attempts_and_lets_its_key_go_on) {
   run([this](Bench& bench) -> Task<> {
     use_queue(bench);

@@ -91,6 +91,7 @@ Task<> Subscriber::feed() {
       } else {
         next = fail(std::move(read));
       }
+      if (!stopping_) co_await gate_.adopt_leftovers();
     }
     if (next) {
       const bool may_pause = std::holds_alternative<kafka::Assigned>(**next) || is_pause_request(**next);
@@ -335,7 +336,7 @@ void Subscriber::start_sweep(Scope& scope) {
   std::erase_if(partitions, [&](const kafka::TopicPartition& partition) {
     const auto topic = handler_.parts().topics.find(partition.topic);
     if (topic == handler_.parts().topics.end()) return true;
-    return topic->second.options.ordering != Ordering::kBySequence && !topic->second.options.retry_queue;
+    return topic->second.options.ordering != Ordering::kBySequence && !gate_.uses_queue(partition.topic);
   });
   if (partitions.empty()) return;
   sweeping_ = true;
@@ -359,7 +360,7 @@ Task<> Subscriber::run_sweep(std::vector<kafka::TopicPartition> partitions) {
   for (const kafka::TopicPartition& partition : partitions) {
     const SubscribeOptions& options = handler_.parts().topics.at(partition.topic).options;
     if (options.ordering == Ordering::kBySequence) (void)co_await sweep_parked(partition, may_have_any, swept).result();
-    if (options.retry_queue) (void)co_await sweep_retries(partition, may_have_any, swept).result();
+    if (gate_.uses_queue(partition.topic)) (void)co_await sweep_retries(partition, may_have_any, swept).result();
   }
   co_await signals_.send(std::move(swept));
 }

@@ -74,6 +74,8 @@ class Subscriber {
   /// Returns immediately if cancelled; uncommitted records are redelivered. Propagates source errors.
   Task<> run(Channel<bool> stop);
 
+  bool uses_retry_queue(const std::string& topic) const { return gate_.uses_queue(topic); }
+
  private:
   struct Handled {
     Outcome outcome;
