@@ -2,7 +2,8 @@
 #include "skerry/events/dead_letters.h"
 
 #include <algorithm>
-#include <limits>
+#include <deque>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -25,6 +26,9 @@ namespace {
 
 constexpr std::string_view kSuffix = ".dlq";
 constexpr std::size_t kMaxSettledAtOnce = 128;
+/// For each of: the values that a search keeps, the records of one read, and the letters that are sent together.
+constexpr std::size_t kMaxHeldLetterBytes = std::size_t{16} << 20;
+constexpr kafka::ReadLimits kLetterReadLimits{.max_bytes = kMaxHeldLetterBytes};
 
 // An event that is delivered again after a crash is held by its own letter, which has the real cause.
 void inherit_cause(DeathCertificate& death, const DeathCertificate& earlier) {
@@ -38,7 +42,7 @@ using IsWantedLetter = std::function<bool(const DeadLetter&)>;
 /// Which letters a reader returns, and how many bytes of their values it still has room for.
 struct LetterChoice {
   IsWantedLetter filter = nullptr;
-  std::size_t room_bytes = std::numeric_limits<std::size_t>::max();
+  std::size_t room_bytes = 0;
 
   /// Returns whether the letter is wanted. Drops the value of one that is not, or that does not fit.
   bool admit(DeadLetter& letter) {
@@ -51,6 +55,26 @@ struct LetterChoice {
       letter.truncated = true;
     }
     return is_wanted;
+  }
+};
+
+LetterChoice choice_of(const DeadLetterSelection& selection) {
+  if (!selection.one) return {.filter = selection.filter, .room_bytes = kMaxHeldLetterBytes};
+  const auto is_the_one = [one = *selection.one](const DeadLetter& letter) {
+    return letter.partition == one.partition && letter.offset == one.offset;
+  };
+  return {.filter = is_the_one, .room_bytes = kMaxDeadLetterBytes};
+}
+
+/// What a redrive must know of all letters, also of those that it leaves out.
+struct LetterCensus {
+  /// The original positions of the unresolved and the discarded letters.
+  std::set<RecordPosition> unhandled;
+  std::map<std::string, std::size_t> unresolved_of_key;
+
+  void count(const DeadLetter& letter) {
+    unhandled.insert(letter.death.position);
+    if (letter.record.key) ++unresolved_of_key[*letter.record.key];
   }
 };
 
@@ -112,7 +136,7 @@ Task<UnresolvedLetters> read_unresolved(kafka::Admin& admin, kafka::TopicPartiti
   UnresolvedLetters found;
   found.known_until = marks.end;
   for (std::int64_t next = marks.first; next < marks.end;) {
-    auto records = co_await admin.read_range(where, next, marks.end);
+    auto records = co_await admin.read_range(where, next, marks.end, kLetterReadLimits);
     if (records.empty()) break;
     next = records.back().offset + 1;
     for (kafka::Record& record : records) found.take(std::move(record), *choice);
@@ -120,16 +144,16 @@ Task<UnresolvedLetters> read_unresolved(kafka::Admin& admin, kafka::TopicPartiti
   co_return found;
 }
 
-// Adds the original positions of the unresolved and the discarded letters to `unhandled`, which may be null.
+// `census` may be null.
 Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string queue, LetterChoice choice,
-                                             std::set<RecordPosition>* unhandled = nullptr) {
+                                             LetterCensus* census = nullptr) {
   const std::vector<kafka::TopicPartition> partitions = co_await partitions_of_queue(admin, std::move(queue));
   std::vector<DeadLetter> letters;
   for (const kafka::TopicPartition& where : partitions) {
     UnresolvedLetters found = co_await read_unresolved(admin, where, &choice);
-    if (unhandled != nullptr) unhandled->merge(found.discarded);
+    if (census != nullptr) census->unhandled.merge(found.discarded);
     for (auto& [offset, letter] : found.letters) {
-      if (unhandled != nullptr) unhandled->insert(letter.death.position);
+      if (census != nullptr) census->count(letter);
       if (!found.unwanted.contains(offset)) letters.push_back(std::move(letter));
     }
   }
@@ -174,6 +198,39 @@ Task<kafka::Record> read_original(kafka::Admin& admin, DeathCertificate death) {
       at.to_string());
 }
 
+/// Reads the letters again whose values a search had no room for. Ask in the order of their positions.
+class LetterRereader {
+ public:
+  explicit LetterRereader(kafka::Admin& admin) : admin_(admin) {}
+
+  Task<DeadLetter> with_value(DeadLetter letter) {
+    const auto is_wanted = [&letter](const kafka::Record& record) {
+      return record.partition == letter.partition && record.offset == letter.offset;
+    };
+    while (!ahead_.empty() && !is_wanted(ahead_.front())) ahead_.pop_front();
+    if (ahead_.empty()) co_await read_from(&letter);
+    if (ahead_.empty() || !is_wanted(ahead_.front()))
+      co_return Error::failed_precondition("it has been redriven or discarded meanwhile");
+    DeadLetter stored = co_await exhume(std::move(ahead_.front()));
+    ahead_.pop_front();
+    letter.record = std::move(stored.record);
+    letter.truncated = stored.truncated;
+    co_return letter;
+  }
+
+ private:
+  Task<> read_from(const DeadLetter* letter) {
+    const kafka::TopicPartition where{dead_letter_topic(letter->death.position.topic, letter->death.group),
+                                      letter->partition};
+    const std::int64_t end = letter->offset + static_cast<std::int64_t>(kLetterReadLimits.max_records);
+    std::vector<kafka::Record> records = co_await admin_.read_range(where, letter->offset, end, kLetterReadLimits);
+    std::ranges::move(records, std::back_inserter(ahead_));
+  }
+
+  kafka::Admin& admin_;
+  std::deque<kafka::Record> ahead_;
+};
+
 // The original is gone or too large for the retry topic, or the key has gone on or has unfinished events.
 bool concerns_one_letter(const Error& error) {
   return error.code() == Code::kFailedPrecondition || kafka::internal::is_too_large(error);
@@ -202,6 +259,7 @@ class LetterSender {
                internal::Resolutions& resolutions, std::map<std::string, std::size_t> left_of_key,
                internal::OvertakenLetters overtaken)
       : admin_(admin),
+        rereader_(admin),
         retries_(retries),
         router_(router),
         resolutions_(resolutions),
@@ -212,7 +270,8 @@ class LetterSender {
   Task<> send(std::vector<DeadLetter> letters) {
     for (DeadLetter& letter : letters) {
       const std::optional<std::string> key = letter.record.key;
-      if (key && std::ranges::count(parcels_, key, &Parcel::key) > 0) co_await flush();
+      const bool follows_its_key = key && std::ranges::count(parcels_, key, &Parcel::key) > 0;
+      if (follows_its_key || parcel_bytes_ >= kMaxHeldLetterBytes) co_await flush();
       if (is_over_) break;
       if (key && stopped_keys_.contains(*key)) continue;
       Parcel parcel{.id = fmt::format("dead letter {}:{}", letter.partition, letter.offset),
@@ -221,6 +280,7 @@ class LetterSender {
       Result<kafka::Record> record = co_await prepare(std::move(letter)).result();
       if (record) {
         parcel.record = *std::move(record);
+        if (parcel.record.value) parcel_bytes_ += parcel.record.value->size();
         parcels_.push_back(std::move(parcel));
       } else {
         note_failure(parcel, std::move(record).error());
@@ -244,6 +304,7 @@ class LetterSender {
   };
 
   Task<kafka::Record> prepare(DeadLetter letter) {
+    if (letter.truncated) letter = co_await rereader_.with_value(std::move(letter));
     if (letter.truncated) letter.record = co_await read_original(admin_, letter.death);
     if (const auto found = overtaken_.find(letter.death.position); found != overtaken_.end()) {
       co_return Error::failed_precondition(
@@ -266,6 +327,7 @@ class LetterSender {
       for (Parcel& parcel : parcels_) scope.go([this, &parcel] { return send_parcel(parcel); });
       co_return;
     });
+    parcel_bytes_ = 0;
     for (Parcel& parcel : std::exchange(parcels_, {})) {
       if (parcel.sent) {
         resolved_.push_back(std::move(parcel.resolved));
@@ -284,12 +346,14 @@ class LetterSender {
   }
 
   kafka::Admin& admin_;
+  LetterRereader rereader_;
   internal::RetryTopic& retries_;
   internal::RedriveRouter& router_;
   internal::Resolutions& resolutions_;
   std::map<std::string, std::size_t> left_of_key_;
   const internal::OvertakenLetters overtaken_;
   std::vector<Parcel> parcels_;  // at most one per key
+  std::size_t parcel_bytes_ = 0;
   std::vector<kafka::Record> resolved_;
   std::set<std::string> stopped_keys_;
   std::optional<Error> failure_;
@@ -337,10 +401,10 @@ Task<DeadLetter> DeadLetters::show(std::string topic, std::string group, std::in
 Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::string group,
                                                     std::vector<DeadLetter> letters, DeadLetterSelection selection) {
   if (!selection.one) co_return letters;
-  const auto wanted = std::ranges::find_if(letters, [&](const DeadLetter& letter) {
-    return letter.partition == selection.one->partition && letter.offset == selection.one->offset;
-  });
-  if (wanted != letters.end()) co_return std::vector<DeadLetter>{std::move(*wanted)};
+  if (!letters.empty()) {
+    if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
+    co_return letters;
+  }
   const kafka::TopicPartition where{dead_letter_topic(topic, group), selection.one->partition};
   const Result<kafka::Watermarks> marks = co_await admin_.watermarks(where).result();
   const bool is_deleted = marks && selection.one->offset < marks->first;
@@ -354,17 +418,15 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
 Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, DeadLetterSelection selection) {
   internal::Resolutions resolutions(producer_, admin_, dead_letter_topic(topic, group), true);
   co_await resolutions.start();
-  std::set<RecordPosition> unhandled;
-  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group), LetterChoice(), &unhandled);
+  LetterCensus census;
+  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group), choice_of(selection), &census);
   letters = co_await selected(topic, group, std::move(letters), selection);
-  // Counted before the filter, so that no letter that it leaves out is taken along as the rest of its key.
+  // With the letters that the filter leaves out, so that none of them is taken along as the rest of its key.
   std::map<std::string, std::size_t> left_of_key;
-  for (const DeadLetter& letter : letters) {
-    if (letter.record.key && !selection.one) ++left_of_key[*letter.record.key];
-  }
-  if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
+  if (!selection.one) left_of_key = std::move(census.unresolved_of_key);
   internal::OvertakenLetters overtaken;
-  if (!selection.out_of_order) overtaken = co_await internal::find_overtaken(admin_, topic, &letters, &unhandled);
+  if (!selection.out_of_order)
+    overtaken = co_await internal::find_overtaken(admin_, topic, &letters, &census.unhandled);
   internal::RedriveRouter router(admin_, topic, group, letters);
   internal::RetryTopic retries(producer_, admin_, topic, group);
   LetterSender sender(admin_, retries, router, resolutions, std::move(left_of_key), std::move(overtaken));
@@ -379,9 +441,8 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
 Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, DeadLetterSelection selection) {
   internal::Resolutions resolutions(producer_, admin_, dead_letter_topic(topic, group), false);
   co_await resolutions.start();
-  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group), LetterChoice());
+  auto letters = co_await all_unresolved(admin_, dead_letter_topic(topic, group), choice_of(selection));
   letters = co_await selected(topic, group, std::move(letters), selection);
-  if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
   internal::RedriveRouter router(admin_, topic, group, letters);
   internal::RetryTopic retries(producer_, admin_, topic, group);
   std::size_t count = 0;

@@ -105,6 +105,22 @@ TEST_F(EventsOnBroker, a_publisher_that_is_rolled_back_is_the_last_version_again
   });
 }
 
+TEST_F(EventsOnBroker, letters_whose_values_do_not_fit_into_memory_together_are_redriven_whole) {
+  run([this]() -> Task<> {
+    constexpr std::size_t kLetters = 24;
+    constexpr std::size_t kBytes = 900'000;
+    for (std::size_t i = 0; i < kLetters; ++i) co_await write_letter(std::to_string(i), kBytes + i, i == kLetters - 2);
+    events::DeadLetters letters(*producer_, *admin_);
+    const std::size_t count = co_await letters.redrive("orders", "order", {});
+    EXPECT_EQ(count, kLetters);
+    const kafka::TopicPartition retries{events::retry_topic("orders", "order"), 0};
+    const auto sent = co_await admin_->read_range(retries, 0, 100);
+    EXPECT_EQ(sent.size(), kLetters);
+    for (const kafka::Record& record : sent)
+      EXPECT_EQ(record.value.value_or("").size(), kBytes + std::stoul(record.key.value_or("")));
+  });
+}
+
 TEST_F(EventsOnBroker, a_large_letter_is_redriven_and_a_lost_one_stops_only_its_key) {
   const auto body = [this]() -> Task<> {  // tidy: allow(capture) outlives run()
     co_await write_letter("lost", 1, true, true);
