@@ -12,7 +12,6 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/queue/storage/storage.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::queue::internal {
 namespace {
@@ -35,20 +34,14 @@ bool differs_in_an_argument(const Result<amqp::QueueStatus>& declared) {
          !declared.error().message().contains("inequivalent arg 'x-queue-type'");
 }
 
-Task<amqp::QueueStatus> declare_or_adopt(amqp::Client client, amqp::QueueSpec spec) {
-  Result<amqp::QueueStatus> declared = co_await client.declare_queue(spec).result();
+// AMQP tells neither a queue's arguments nor its policies, so only a queue with Skerry's arguments is known to be safe.
+Task<amqp::QueueStatus> declare_lane(amqp::Client client, amqp::QueueSpec spec) {
+  Result<amqp::QueueStatus> declared = co_await client.declare_queue(std::move(spec)).result();
   if (!differs_in_an_argument(declared)) co_return co_await std::move(declared);
-  // Only a queue without arguments is safe to use: nothing tells whether others include one that drops tasks.
-  spec.arguments.clear();
-  const Result<amqp::QueueStatus> plain = co_await client.declare_queue(spec).result();
-  if (differs_in_an_argument(plain)) {
-    co_return Error(declared.error())
-        .annotate("the queue has arguments that may drop tasks; move its tasks, delete it, and set limits by a policy");
-  }
-  if (!plain) co_return plain.error();
-  log::warning("using a queue without x-delivery-limit; on RabbitMQ 4, raise its delivery-limit with a policy",
-               {{"queue", spec.name}});
-  co_return *plain;
+  co_return Error(declared.error())
+      .annotate(
+          "the queue has other arguments than Skerry's, so it may drop tasks; move its tasks, delete it, and set "
+          "limits by a policy");
 }
 
 class RabbitLease final : public Lease {
@@ -98,7 +91,7 @@ class RabbitStorage final : public Storage {
         co_await explain(lane, published.error());
       if (code == Code::kNotFound) {
         co_await declarations_.run(lane.suffix,
-                                   [client = client_, spec = spec_of(lane)] { return declare_or_adopt(client, spec); });
+                                   [client = client_, spec = spec_of(lane)] { return declare_lane(client, spec); });
       }
       co_await sleep(backoff.next());
     }
@@ -130,7 +123,7 @@ class RabbitStorage final : public Storage {
     co_return *std::move(consumer);
   }
 
-  Task<amqp::QueueStatus> declare(Lane lane) { return declare_or_adopt(client_, spec_of(lane)); }
+  Task<amqp::QueueStatus> declare(Lane lane) { return declare_lane(client_, spec_of(lane)); }
 
  private:
   // Always fails. A quorum queue without a leader looks empty and unused, and answers neither publishers nor consumers.

@@ -667,14 +667,15 @@ TEST_F(KafkaQueue, a_worker_reads_a_replaced_topic_from_its_start_and_creates_a_
 
 using RabbitQueue = WorkQueue;
 
-TEST_F(RabbitQueue, queues_that_exist_with_other_arguments_are_used_as_they_are) {
+TEST_F(RabbitQueue, a_queue_without_a_delivery_limit_keeps_its_tasks_and_gets_no_worker) {
   with_queue([&](Jobs jobs) -> Task<> {
     const amqp::Client client = co_await amqp::Client::make({.url = options_.amqp});
     co_await client.declare_queue({.name = jobs.name(), .quorum = true});
-    co_await client.declare_queue({.name = jobs.name() + ".high", .quorum = true, .dead_letter_exchange = "other"});
     co_await jobs.push({"normal"});
-    co_await jobs.push({"urgent"}, {.priority = queue::Priority::kHigh});
-    co_await race(until_seen(2), jobs.work(record()));
+    co_await expect_error(jobs.work(record()), Code::kFailedPrecondition, "x-delivery-limit");
+    EXPECT_EQ(seen_, Names{});
+    const std::optional<amqp::Delivery> kept = co_await client.get(jobs.name());
+    EXPECT_TRUE(kept && !kept->redelivered());
   });
 }
 
