@@ -7,6 +7,8 @@
 #include "platform/deploy/manifests.h"
 #include "platform/deploy/secret_references.h"
 #include "platform/deploy/stop_times.h"
+#include "platform/project/triggers.h"
+#include "skerry/http/uri.h"
 
 namespace skerry::platform::deploy {
 namespace {
@@ -202,8 +204,22 @@ json::value triggers_section(const Plan& plan) {
   return triggers;
 }
 
-// The gateway closes these paths to clients. It gets no reference in a URL, which may be another's secret.
-json::value trigger_targets(const Plan& plan) {
+// Whether a `url` in this part of the gateway's section may lead to the server of a trigger's URL.
+bool may_lead_to(const json::value& section, const std::string& trigger_url) {
+  const auto leads_there = [&](const json::value& part) { return may_lead_to(part, trigger_url); };
+  if (const json::array* list = section.if_array()) return std::ranges::any_of(*list, leads_there);
+  if (!section.is_object()) return false;
+  return std::ranges::any_of(section.get_object(), [&](const json::key_value_pair& entry) {
+    if (entry.key() != "url" || !entry.value().is_string()) return leads_there(entry.value());
+    const auto one = http::Uri::parse(written_url_before(entry.value().get_string(), '/'));
+    const auto other = http::Uri::parse(written_url_before(trigger_url, '/'));
+    return !one || !other || one->host == other->host;
+  });
+}
+
+// The gateway closes these paths to clients. A reference in a URL may be another's secret, so the gateway gets it only
+// if a route may lead there, and never from the query.
+json::value trigger_targets(const Plan& plan, const json::value& gateway) {
   if (plan.triggers.empty()) return {};
   const json::value triggers = triggers_section(plan);
   json::array targets;
@@ -212,15 +228,21 @@ json::value trigger_targets(const Plan& plan) {
     for (const char* key : {"service", "path", "url"}) {
       if (const json::value* value = trigger.get_object().if_contains(key)) target[key] = *value;
     }
-    if (!target.contains("url") || !find_reference(json_text(target))) targets.push_back(std::move(target));
+    if (const json::value* written = target.if_contains("url"); written != nullptr && written->is_string()) {
+      const std::string url = written_url_before(written->get_string(), '?');
+      if (find_reference(url) && plan.at("/gateway/registry_config").is_null() && !may_lead_to(gateway, url)) continue;
+      target["url"] = url;
+    }
+    targets.push_back(std::move(target));
   }
   return targets;
 }
 
 void add_gateway(Plan& plan) {
   Pod pod(plan, kGatewayName, plan.image_of("skerry"));
+  const json::value section = gateway_section(plan);
   const std::string file =
-      pod.mount_project(from_pattern("{gateway: $0, triggers: $1}", gateway_section(plan), trigger_targets(plan)));
+      pod.mount_project(from_pattern("{gateway: $0, triggers: $1}", section, trigger_targets(plan, section)));
   pod.set_shared();
   if (!plan.at("/gateway/registry_config").is_null()) {
     const std::string centre = plan.text_at("/platform/config");

@@ -106,7 +106,7 @@ struct SupervisedServices {
   /// These are called over HTTP/1.1, unless a route names its protocol.
   std::set<std::string> http1 = {};
   /// Where triggers post events, by service or delivery_origin(). Only a route that names such a path takes clients
-  /// there.
+  /// there. An origin or a path that is not known is empty, and a route that may lead there is refused.
   std::multimap<std::string, std::string> delivery_paths = {};
 };
 

@@ -28,7 +28,10 @@ SettingValue declare_subscriptions(Fields& fields, std::string_view key, std::st
 /// Blocks while it reads descriptor sets.
 std::vector<events::internal::Trigger> read_triggers(const SettingValue& list);
 
-/// Reads only `service`, `path` and `url`, and skips a `url` whose variables are not set here.
+/// The part of a written URL before its path (`/`) or its query (`?`). The URL may have references.
+std::string written_url_before(std::string_view url, char separator);
+
+/// Reads only `service`, `path` and `url`. A path or a host whose variables are not set here is empty.
 std::vector<events::internal::Trigger> read_trigger_targets(const SettingValue& list);
 
 /// The paths that a gateway must close to clients: SupervisedServices::delivery_paths.

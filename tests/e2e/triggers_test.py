@@ -321,6 +321,25 @@ class SeparateProcesses(Standalone):
         self.assertLess(running.request(gateway.url, "POST", "/orders", "other").status, 300)
         self.assertEqual([one.path for one in endpoint.deliveries], ["/orders"])
 
+    def test_a_gateway_alone_leaves_no_path_open_for_lack_of_a_variable(self) -> None:
+        endpoint = self.enterContext(Endpoint())
+        project = self.folder / "skerry.yaml"
+
+        def write(*urls: str) -> str:
+            project.write_text(json.dumps({
+                "gateway": {"routes": [{"path_prefix": "/", "url": endpoint.url}]},
+                "triggers": [{"name": f"t{i}", "topic": "notes", "url": url} for i, url in enumerate(urls)]}))
+            return str(project)
+
+        for url in (endpoint.url + "/${NO_SUCH_NAME}", "${NO_SUCH_NAME}/events"):
+            refused = self.start(binary("skerry"), "gateway", write(url), "--listen", "127.0.0.1:0", "--etcd", "none")
+            self.assertNotEqual(refused.wait(), 0)
+            self.assertIn("may lead to a trigger's url", refused.output())
+        gateway = self.server("gateway", write(endpoint.url + "/events?key=${NO_SUCH_NAME}",
+                                               "http://127.0.0.1:1/${NO_SUCH_NAME}"))
+        self.assertEqual(running.request(gateway.url, "POST", "/events", "forged").status, 404)
+        self.assertLess(running.request(gateway.url, "POST", "/orders", "other").status, 300)
+
     def test_the_users_of_a_broker_may_have_names_that_are_not_property_keys(self) -> None:
         names, users = ["orders@example.com", "svc:order", "zoë,1"], self.folder / "users"
         users.write_text("\ufeff" + "".join(f"{name} = s=cret\r\n" for name in names))

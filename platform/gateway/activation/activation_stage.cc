@@ -48,10 +48,17 @@ Result<StagePtr> make_activation_stage(Setup& setup, const Route& route) {
   const std::string upstream = url ? delivery_origin(*url) : route.service;
   std::vector<std::string> closed_paths;
   for (const auto& [receiver, path] : setup.settings<SupervisedServices>().delivery_paths) {
+    const bool may_lead_there = receiver.empty() ? url.has_value() : receiver == upstream;
+    if (!may_lead_there) continue;
+    if (path.empty()) {
+      return fail(Error::invalid_argument(
+          "the route may lead to a trigger's url, whose path the gateway must close to clients; give the gateway the "
+          "variables in that url, or write its host and path without any"));
+    }
     // The prefix / names no path in particular.
     const bool is_named =
         route.path_prefix != "/" && !route.pattern().empty() && is_same_delivery_path(route.pattern(), path);
-    if (receiver == upstream && !is_named) closed_paths.push_back(path);
+    if (!is_named) closed_paths.push_back(path);
   }
   if (gate == nullptr && closed_paths.empty()) return nullptr;
   return std::make_shared<ActivationStage>(std::move(gate), std::move(closed_paths));

@@ -157,6 +157,17 @@ struct TriggerKeys {
   }
 };
 
+http::Uri known_part_of_url(std::string_view written, const std::filesystem::path& folder) {
+  const auto parse_before = [&](char separator) {
+    const std::string part = written_url_before(written, separator);
+    return http::Uri::parse(config::internal::expand_references(part, folder).value_or(""));
+  };
+  if (Result<http::Uri> whole = parse_before('?')) return *std::move(whole);
+  http::Uri origin = parse_before('/').value_or(http::Uri());
+  origin.path.clear();
+  return origin;
+}
+
 }  // namespace
 
 SettingValue declare_triggers(Fields& fields, std::string_view key, std::string_view text) {
@@ -173,17 +184,27 @@ SettingValue declare_subscriptions(Fields& fields, std::string_view key, std::st
 
 std::vector<Trigger> read_triggers(const SettingValue& list) { return read_subscriptions(list, ""); }
 
+std::string written_url_before(std::string_view url, char separator) {
+  std::size_t end = 0;
+  while (end < url.size() && url[end] != separator) {
+    const std::string_view rest = url.substr(end);
+    if (rest.starts_with("${")) {
+      end += std::min(rest.find('}'), rest.size());
+    } else {
+      end += rest.starts_with("://") ? 3 : 1;
+    }
+  }
+  return std::string(url.substr(0, end));
+}
+
 std::vector<Trigger> read_trigger_targets(const SettingValue& list) {
   std::vector<Trigger> targets;
   for (const SettingValue& entry : entries_of(list)) {
     Trigger target;
     target.service = member_of(entry, "service").text();
-    const std::string written = member_of(entry, "url").with(References::kVerbatim).text();
-    Result<http::Uri> url = http::Uri::parse(
-        target.service.empty() ? config::internal::expand_references(written, list.rules().folder).value_or("")
-                               : "http://service" + member_of(entry, "path").text());
-    if (!url) continue;
-    target.url = *std::move(url);
+    const auto written = [&entry](const char* key) { return member_of(entry, key).with(References::kVerbatim).text(); };
+    const std::string url = target.service.empty() ? written("url") : "http://service" + written("path");
+    target.url = known_part_of_url(url, list.rules().folder);
     targets.push_back(std::move(target));
   }
   return targets;
@@ -191,8 +212,10 @@ std::vector<Trigger> read_trigger_targets(const SettingValue& list) {
 
 std::multimap<std::string, std::string> delivery_paths_of(const std::vector<Trigger>& triggers) {
   std::multimap<std::string, std::string> paths;
-  for (const Trigger& trigger : triggers)
-    paths.emplace(trigger.service.empty() ? gateway::delivery_origin(trigger.url) : trigger.service, trigger.url.path);
+  for (const Trigger& trigger : triggers) {
+    const bool has_origin = trigger.service.empty() && !trigger.url.host.empty();
+    paths.emplace(has_origin ? gateway::delivery_origin(trigger.url) : trigger.service, trigger.url.path);
+  }
   return paths;
 }
 

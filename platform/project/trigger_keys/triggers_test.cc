@@ -42,6 +42,13 @@ triggers:
   EXPECT_EQ(trigger.unavailable_timeout, 0s);
 }
 
+TEST(ProjectTriggers, cuts_a_url_outside_its_references) {
+  EXPECT_EQ(written_url_before("http://a/in?key=${KEY}", '?'), "http://a/in");
+  EXPECT_EQ(written_url_before("${URL:?missing}/in?a", '?'), "${URL:?missing}/in");
+  EXPECT_EQ(written_url_before("https://${file:a/b}:8/in", '/'), "https://${file:a/b}:8");
+  EXPECT_EQ(written_url_before("http://${OPEN/in", '/'), "http://${OPEN/in");
+}
+
 TEST(ProjectTriggers, names_the_key_that_is_wrong) {
   const std::string trigger = "triggers: [{name: a, topic: t, ";
   const std::string service = "services: [{name: a, command: [node], ";
