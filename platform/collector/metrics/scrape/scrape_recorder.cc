@@ -8,6 +8,7 @@
 #include <chrono>
 #include <deque>
 #include <iterator>
+#include <numeric>
 #include <unordered_set>
 #include <utility>
 
@@ -117,12 +118,14 @@ Result<WriteReport> ScrapeRecorder::write_samples(Timestamp time, Exposition exp
   for (const Labels& labels : gone) samples.push_back({&labels, {time, stale_marker()}});
   if (current != previous_) std::ranges::copy(first_zeros(time, exposition), std::back_inserter(samples));
   const std::size_t first_exposed = samples.size();
+  std::vector<std::uint32_t> zero_positions(first_exposed - gone.size());
+  std::iota(zero_positions.begin(), zero_positions.end(), static_cast<std::uint32_t>(gone.size()));
   std::vector<LabelledExemplar> exemplars;
   for (ExposedSample& sample : exposition.samples) {
     samples.push_back({&sample.labels, {sample.time.value_or(time), sample.value}, sample.histogram.get()});
     if (sample.exemplar) exemplars.push_back({&sample.labels, *std::move(sample.exemplar)});
   }
-  Result<WriteReport> report = store_.write(owner_, {samples, exemplars, exposition.metadata, origin_});
+  Result<WriteReport> report = store_.write(owner_, {samples, exemplars, exposition.metadata, origin_, zero_positions});
   if (!report) return report;
   if (report->has_reached_a_limit()) {
     // Nor does a series that the store has no room for.
