@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "platform/backup/stores_file.h"
@@ -25,6 +26,7 @@ namespace {
 constexpr std::chrono::milliseconds kProjectPollInterval{500};
 // What a refused version lacks may arrive later: a program, a secret, the registry.
 constexpr std::chrono::seconds kRefusedRetryInterval{5};
+constexpr const char* kUpdateObjectives = "update the objectives";
 
 std::vector<std::string> followed_files(const DevSettings& settings) {
   std::vector<std::string> files = settings.project.source.files;
@@ -124,6 +126,17 @@ std::string lost_policy(const ProjectFile& applied, const ProjectFile& next) {
   return restored == old ? "the last policy has lost a condition; list its methods, or write path_prefix: /" : "";
 }
 
+bool changes_objectives(const ProjectFile& applied, const ProjectFile& next) {
+  const std::vector<collector::MonitoredService>& before = applied.telemetry.alerts.services;
+  const auto figures = [](const collector::Slo& slo) {
+    return std::tie(slo.availability, slo.latency, slo.latency_target);
+  };
+  return std::ranges::any_of(next.telemetry.alerts.services, [&](const collector::MonitoredService& service) {
+    const auto old = std::ranges::find(before, service.name, &collector::MonitoredService::name);
+    return old != before.end() && figures(old->slo) != figures(service.slo);
+  });
+}
+
 std::string descriptions_of(const std::vector<ServiceChange>& changes) {
   std::string all;
   for (const ServiceChange& change : changes) all.append(all.empty() ? "" : "; ").append(change.description);
@@ -198,6 +211,9 @@ Task<> ProjectFollower::run(Platform* platform) {
 Task<ProjectChanges> ProjectFollower::preview() {
   Result<ProjectChanges> outcome;
   co_await take(Taking::kDryRun, &outcome);
+  // An upgrade applies them itself.
+  if (outcome)
+    std::erase_if(outcome->changes, [](const ServiceChange& one) { return one.description == kUpdateObjectives; });
   co_return co_await std::move(outcome);
 }
 
@@ -271,6 +287,8 @@ Task<ProjectChanges> ProjectFollower::examine(Taking* taking) {
     *taking = Taking::kWhole;
   const bool applies = *taking == Taking::kWhole;
   co_await carry_out(&next, &found, applies);
+  if (changes_objectives(applied->project, next.project))
+    found.changes.push_back({"", ChangeAction::kAdjust, kUpdateObjectives});
   if (!applies) co_return std::move(found);
   has_fallen_back_ = false;
   failed_version_.clear();

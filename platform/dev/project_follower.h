@@ -34,7 +34,7 @@ class ProjectFollower final : public dashboard::ApiGroup {
 
   /// Watches the files until cancelled. Precondition: Supervisor::plan() has been called.
   Task<> run(Platform* platform);
-  /// What `skerry ctl apply` would do. Only on the supervisor's worker.
+  /// What `skerry ctl apply` must do before an upgrade. Only on the supervisor's worker.
   Task<ProjectChanges> preview();
   /// Keeps a version that has proved good, or returns from one that has failed, and then says true. run() calls it too.
   Task<bool> judge_version();

@@ -223,6 +223,29 @@ class Changes(Project):
         self.dev.process.wait_for("job-1 +completed")
         self.assertNotIn("refused", self.dev.output())
 
+    def test_the_generated_rules_follow_the_services_and_their_objectives(self):
+        def ask(path):
+            return self.dev.request("GET", "/api/v1/" + path, to="trace_query").json["data"]
+
+        def down():
+            return {one["labels"]["service"] for one in ask("alerts")["alerts"]
+                    if one["labels"]["alertname"] == "ServiceDown"}
+
+        def silent(name, **slo):
+            return script(name, "exec sleep 600", slo={"availability": 99, **slo})
+
+        telemetry = {"alerts": {"evaluation_interval": "1s"}}
+        self.save(silent("stays"), silent("leaves"), telemetry=telemetry)
+        self.start("dev")
+        wait_until("both alerts", lambda: down() == {"stays", "leaves"})
+        self.save(silent("stays"), silent("joins"), telemetry=telemetry)
+        self.assertNotIn("slo", self.ctl("apply"))
+        wait_until("the alerts follow", lambda: down() == {"stays", "joins"})
+        self.save(silent("stays", latency="1s"), silent("joins"), telemetry=telemetry)
+        self.wait_for_cause("project/pending", "update the objectives")
+        self.ctl("apply")
+        wait_until("the new rule", lambda: "ServiceSlow" in str(ask("rules")))
+
     def test_an_added_service_gets_a_certificate(self):
         self.save(platform={"mtls": True})
         self.start("dev")
