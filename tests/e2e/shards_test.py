@@ -110,12 +110,12 @@ class Leases(Standalone):
             self.assertIn(message, refused.output())
 
     def test_another_number_of_slots_needs_a_confirmation(self):
-        self.assertEqual(self.launch(SHARD_KEYS="true").stop(), 0)
-        two = {"SHARD_KEYS": "true", "SKERRY_SLOT": "0", "SKERRY_SLOTS": "2"}
+        self.assertEqual(self.launch(SHARD_KEYS="true", SHARD_MARK="true").stop(), 0)
+        two = {"SHARD_KEYS": "true", "SHARD_MARK": "true", "SKERRY_SLOT": "0", "SKERRY_SLOTS": "2"}
         refused = self.start(binary("e2e-shard"), SKERRY_ETCD=self.registry, **two)
         self.assertNotEqual(refused.wait(), 0)
         self.assertIn("the number of slots changes from 1 to 2", refused.output())
-        self.assertEqual([path.name for path in self.directory.rglob("opened-as-*")], ["opened-as-one-of-1"])
+        self.assertEqual([path.name for path in self.folder.rglob("opened-as-*")], ["opened-as-one-of-1"])
         self.assertEqual(self.launch(SKERRY_CONFIRMED_SLOTS="2", **two).stop(), 0)
         self.launch(**two)
 

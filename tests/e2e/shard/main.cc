@@ -44,7 +44,8 @@ class Keys final : public EchoService {
 
 void serve_slot(Service& app) {
   const Slot slot = app.slot();
-  std::filesystem::create_directory(slot.directory / ("opened-as-one-of-" + std::to_string(slot.count)));
+  if (app.flag("--mark", false, "Whether it writes to its slot before run()", "SHARD_MARK"))
+    std::filesystem::create_directory(slot.directory / ("opened-as-one-of-" + std::to_string(slot.count)));
   const auto shards = app.shards<EchoService>("shard");
   app.serve<EchoService>(std::make_shared<Keys>(slot));
   app.get("/shard/slot", [slot]() -> Task<http::Response> { co_return http::json(std::to_string(slot.index)); });
