@@ -40,6 +40,22 @@ TEST(StatementText, tells_reads_from_writes_and_transaction_control) {
   EXPECT_EQ(scan_statement("create function f() returns int begin atomic select 1; end").kind, StatementKind::kUtility);
 }
 
+TEST(StatementText, finds_what_outlasts_the_transaction) {
+  for (const char* sql :
+       {"set a.b = 1", "select set_config('a.b', ?, false)", "select pg_catalog.SET_CONFIG(?, ?, ?)",
+        "select set_config('a.b', f(1, true), not true)", "select set_config(",
+        "do $x$ begin perform set_config('a.b', '1', false); end $x$", "do $$ begin set role a; end $$",
+        "update pg_settings set setting = 1", "select 1 into temp t", "create temp table t (a int)",
+        "declare c cursor with hold for select 1"}) {
+    EXPECT_TRUE(scan_statement(sql).changes_settings) << sql;
+  }
+  for (const char* sql :
+       {"set local a.b = 1", "select set_config('a.b', f(1, false), true), false", "select 'set_config()'",
+        "do $$ begin update t set a = 1; end $$", "create temp table t (a int) on commit drop"}) {
+    EXPECT_FALSE(scan_statement(sql).changes_settings) << sql;
+  }
+}
+
 TEST(PostgresUrl, is_split_into_hosts) {
   const auto hosts = parse_hosts("postgres://u:p%40@a:1,[::1],%2Frun:3/shop?sslmode=require").value();
   ASSERT_EQ(hosts.size(), 3U);

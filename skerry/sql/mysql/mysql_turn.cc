@@ -88,7 +88,7 @@ Result<> MysqlTurn::admit(const StatementText& text) {
   if (text.kind == StatementKind::kControl)
     return fail(
         Error::internal("SQL must not control transactions or the session; use transaction(), savepoint() or lock()"));
-  if (text.kind == StatementKind::kSetting) session_.retire();
+  if (text.changes_session) session_.retire();
   if (text.kind == StatementKind::kWrite && !text.runs_program) has_written_ = true;
   if (text.operation == "EXECUTE") may_have_committed_ = true;  // it may stand for a CALL
   if (text.kind != StatementKind::kDefinition || !begun_) return {};

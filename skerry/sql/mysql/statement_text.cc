@@ -65,6 +65,14 @@ bool has_conversion(std::span<const Token> tokens) {
   return std::ranges::adjacent_find(tokens, converts) != tokens.end();
 }
 
+bool leaves_variable_or_table(std::span<const Token> tokens) {
+  const auto leaves = [](const Token& first, const Token& second) {
+    return (first.text == ":" && second.text == "=") || (first.is({"INTO"}) && second.text[0] == '@') ||
+           (first.is({"CREATE", "REPLACE"}) && second.is({"TEMPORARY"}));
+  };
+  return std::ranges::adjacent_find(tokens, leaves) != tokens.end();
+}
+
 bool is_pattern_or_limit(std::span<const Token> tokens, std::size_t at) {
   return (at > 0 && tokens[at - 1].is({"LIKE", "LIMIT", "OFFSET"})) ||
          (at > 2 && tokens[at - 1].text == "," && tokens[at - 3].is({"LIMIT"}));
@@ -103,6 +111,10 @@ StatementText scan_statement(std::string_view sql) {
   }
   out.kind = classify({operation, tokens.end()});
   out.runs_program = operation->is({"CALL", "IF", "CASE", "LOOP", "WHILE", "REPEAT", "FOR"});
+  // A procedure may write to a variable among its arguments.
+  const bool passes_variable =
+      out.runs_program && std::ranges::any_of(tokens, [](const Token& token) { return token.text[0] == '@'; });
+  out.changes_session = out.kind == StatementKind::kSetting || passes_variable || leaves_variable_or_table(tokens);
   out.operation = upper_case(operation->text);
   out.table = find_table({operation, tokens.end()});
   out.summary = out.table.empty() ? out.operation : out.operation + ' ' + out.table;

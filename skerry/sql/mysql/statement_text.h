@@ -38,6 +38,8 @@ struct StatementText {
   bool has_parameter_in_values_table = false;
   /// A CALL, or a compound statement of MariaDB. Its text does not show whether it commits.
   bool runs_program = false;
+  /// It leaves a setting, a variable or a temporary table that outlasts its transaction.
+  bool changes_session = false;
 
   /// Some of the others cannot be prepared.
   bool needs_preparation() const {

@@ -19,6 +19,14 @@ TEST(MysqlUrl, names_hosts_credentials_and_the_database) {
   EXPECT_EQ(parse_url("mariadb://a/shop", "order").value()[0].keywords["dbname"], "shop");
 }
 
+TEST(MysqlText, finds_what_outlasts_the_transaction) {
+  for (const char* sql :
+       {"set @a = 1", "select @a := ?", "select 1 into @a", "call p(@a)", "create temporary table t (a int)"})
+    EXPECT_TRUE(scan_statement(sql).changes_session) << sql;
+  for (const char* sql : {"select @@time_zone, ':='", "call p(?)", "insert into t values (@a)"})
+    EXPECT_FALSE(scan_statement(sql).changes_session) << sql;
+}
+
 TEST(MysqlUrl, a_mistake_does_not_show_the_password) {
   for (const char* rest : {"u:secret%zz@a", "u:1/secret@a", "u:1?secret@a", "a?password=p&secret", "u:secret",
                            "u:secret@tcp(a)/b", "u:secret@a?useSSL=true", "a?ssl-mode=verify_ca",

@@ -118,8 +118,21 @@ Result<CachedStatement*> PostgresTurn::user_statement(std::string_view sql) {
   if (statement.text.kind == StatementKind::kCopy)
     return fail(Error::internal("use Transaction::copy_in() or copy_out() for COPY"));
   if (statement.text.operation == "ALTER" || statement.text.operation == "DROP") session_.invalidate_statements();
-  if (statement.text.changes_settings) session_.retire();
+  note_changes(statement.text);
   return &statement;
+}
+
+void PostgresTurn::note_changes(const StatementText& text) {
+  if (!text.changes_settings) return;
+  has_changed_session_ = true;
+  session_.retire();
+}
+
+// A pooler keeps the server's session when this connection closes, and lends it out as soon as the exchange has ended.
+void PostgresTurn::add_clean_up() {
+  if (!has_changed_session_ || session_.keeps_state()) return;
+  for (const char* sql : {"set session authorization default", "reset all", "close all", "discard temp"})
+    session_.add(sql);
 }
 
 void PostgresTurn::add_begin() {
@@ -143,6 +156,7 @@ Task<> PostgresTurn::learn_types(CachedStatement* statement, std::span<const Val
 
 void PostgresTurn::add_commit() {
   session_.add("commit");
+  add_clean_up();
   sent_commit_ = !options_.read_only;
 }
 
@@ -185,6 +199,7 @@ Task<> PostgresTurn::run_committing_program(const Call* call, StatementResult* r
   }
   CachedStatement& cached = session_.statement(call->sql);
   session_.add(cached, call->arguments, result);
+  add_clean_up();
   const Result<> done = co_await exchange(&cached.text, call->timeout).result();
   if (!done && is_conflict(done.error())) co_await partly_committed(done.error());
   if (!done) co_await done.error();
@@ -214,6 +229,7 @@ Task<> PostgresTurn::run_alone(const Call* call, RowCheck check, StatementResult
   RowTaker* const taker = reads ? call->taker : nullptr;
   if (taker != nullptr) taker->restart();
   session_.add(*cached, call->arguments, result, taker);
+  if (!begun_) add_clean_up();
   // With the commit on its way, a timeout would leave the outcome unknown.
   const bool commits_later = check != nullptr || call->timeout;
   if (begun_ && !commits_later) add_commit();
@@ -334,7 +350,7 @@ Task<std::int64_t> PostgresTurn::run_simple(std::string sql, CopySource read, Co
   const auto guard = co_await enter();
   const StatementText text = scan_statement(sql);
   co_await check_allowed(text);
-  if (text.changes_settings) session_.retire();
+  note_changes(text);
   if (!read && !consume) session_.invalidate_statements();  // a script may change the schema
   if (!begun_) {
     add_begin();

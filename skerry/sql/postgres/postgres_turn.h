@@ -44,6 +44,8 @@ class PostgresTurn final : public PooledTurn {
   Result<CachedStatement*> user_statement(std::string_view sql);
   Task<> run_alone(const Call* call, RowCheck check, StatementResult* result);
   Task<> run_committing_program(const Call* call, StatementResult* result);
+  void note_changes(const StatementText& text);
+  void add_clean_up();
   void add_begin();
   void add_commit();
   Task<> learn_types(CachedStatement* statement, std::span<const Value> arguments, CallTimeout timeout = std::nullopt);
@@ -59,6 +61,7 @@ class PostgresTurn final : public PooledTurn {
   // The commit of a call on its own is a part of that call.
   CallTimeout commit_timeout_;
   bool begun_ = false;
+  bool has_changed_session_ = false;
   bool is_describing_ = false;
   // A CALL or DO on its own, which may turn out to control transactions.
   bool is_program_ = false;

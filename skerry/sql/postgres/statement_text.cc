@@ -48,10 +48,40 @@ bool has_control_statement(std::span<const Token> tokens) {
   return false;
 }
 
-bool has_session_setting(std::span<const Token> tokens) {
-  for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
-    if (i > 0 && tokens[i - 1].text != ";") continue;
-    if (tokens[i].is({"SET", "RESET"}) && !tokens[i + 1].is({"LOCAL", "TRANSACTION", "CONSTRAINTS"})) return true;
+// In the next two functions, `tokens` is the rest of the text.
+bool is_lasting_set_config(std::span<const Token> tokens) {
+  if (tokens[1].text != "(" || upper_case(tokens[0].name()) != "SET_CONFIG") return false;
+  const auto close = std::ranges::find(tokens.subspan(2), tokens[0].depth, &Token::depth);
+  return close[-2].text != "," || !close[-1].is({"TRUE"});
+}
+
+bool is_lasting_temporary(std::span<const Token> tokens) {
+  if (!tokens[0].is({"CREATE", "REPLACE", "GLOBAL", "LOCAL", "INTO"}) || !tokens[1].is({"TEMP", "TEMPORARY"}))
+    return false;
+  const auto end = std::ranges::find(tokens, std::string_view(";"), &Token::text);
+  const auto drops = [](const Token& a, const Token& b) { return a.is({"COMMIT"}) && b.is({"DROP"}); };
+  return std::adjacent_find(tokens.begin(), end, drops) == end;
+}
+
+std::vector<Token> tokens_in_dollar_quotes(std::string_view quoted) {
+  const std::size_t tag = quoted.find('$', 1) + 1;
+  if (quoted[0] != '$' || tag == 0 || quoted.size() < 2 * tag) return {};
+  return tokenize(quoted.substr(tag, quoted.size() - (2 * tag)), Engine::kPostgres);
+}
+
+bool leaves_session_state(std::span<const Token> tokens, bool is_block = false) {
+  bool is_in_do = false;
+  for (std::size_t i = 0; i < tokens.size(); ++i) {
+    const bool is_first =
+        i == 0 || tokens[i - 1].text == ";" || (is_block && tokens[i - 1].is({"BEGIN", "THEN", "ELSE", "LOOP"}));
+    if (is_first) is_in_do = !is_block && tokens[i].is({"DO"});
+    if (is_in_do && leaves_session_state(tokens_in_dollar_quotes(tokens[i].text), true)) return true;
+    if (i + 1 == tokens.size()) break;
+    const Token& next = tokens[i + 1];
+    if (is_first && tokens[i].is({"SET", "RESET"}) && !next.is({"LOCAL", "TRANSACTION", "CONSTRAINTS"})) return true;
+    if (tokens[i].is({"UPDATE"}) && next.is({"PG_SETTINGS"})) return true;
+    if (tokens[i].is({"WITH"}) && next.is({"HOLD"})) return true;
+    if (is_lasting_set_config(tokens.subspan(i)) || is_lasting_temporary(tokens.subspan(i))) return true;
   }
   return false;
 }
@@ -121,7 +151,7 @@ StatementText scan_statement(std::string_view sql) {
     if (main != tokens.end()) operation = main;
   }
   out.kind = classify(tokens, *operation);
-  out.changes_settings = has_session_setting(tokens);
+  out.changes_settings = leaves_session_state(tokens);
   std::ranges::transform(operation->text, std::back_inserter(out.operation), to_upper);
   out.table = find_table({operation, tokens.end()});
   out.summary = out.table.empty() ? out.operation : out.operation + ' ' + out.table;

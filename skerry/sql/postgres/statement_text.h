@@ -45,7 +45,7 @@ struct StatementText {
   std::size_t parameters = 0;
   /// A script is kControl if any of its statements is.
   StatementKind kind = StatementKind::kUtility;
-  /// Whether any statement is a SET or RESET that outlasts its transaction.
+  /// Whether any statement leaves a setting, a temporary table or a cursor that outlasts its transaction.
   bool changes_settings = false;
   /// For spans: "SELECT", "users" and "SELECT users". The table is empty if none was found.
   std::string operation;

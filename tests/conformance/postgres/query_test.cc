@@ -704,6 +704,20 @@ TEST_F(Postgres, errors_say_what_a_client_may_learn) {
   EXPECT_EQ(mark_of(own), "public");
 }
 
+TEST_P(CommonSql, a_tenant_does_not_reach_the_next_caller) {
+  if (GetParam() == "sqlite") return;  // it has no such settings
+  DatabaseOptions chosen = options();
+  chosen.postgres.max_connections = 1;
+  Database& db = open(chosen);
+  const char* set = "select set_config('app.tenant', 'ada', false)";
+  const char* show = "select coalesce(current_setting('app.tenant', true), '')";
+  EXPECT_EQ(await(db.one<std::string>(set)), "ada");
+  EXPECT_EQ(await(db.one<std::string>(show)), "");
+  await(db.batch({{set}, {"create temp table seen as select 1"}}));
+  EXPECT_EQ(await(db.one<std::string>(show)), "");
+  EXPECT_EQ(await(db.one<bool>("select to_regclass('seen') is null")), true);
+}
+
 TEST_F(Postgres, a_setting_does_not_reach_the_next_caller) {
   Database& db = open({.schema = "own", .postgres = {.max_connections = 1}});
   const auto process = await(db.one<int>("select pg_backend_pid()"));
