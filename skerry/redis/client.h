@@ -52,10 +52,10 @@ class Client {
   /// Checks the options and loads the TLS files. Connections are opened on first use.
   static Result<Client> make(ClientOptions options);
 
-  /// Runs a command. An error reply fails the task. A blocking command gets a connection of its own. Cancelling it
-  /// closes that connection, and loses an element that is popped at that moment. The blocking commands of server
-  /// modules are not recognised, so give them a client of their own. Commands that would change a shared connection,
-  /// such as SELECT, MULTI and SUBSCRIBE, are refused.
+  /// Runs a command. An error reply fails the task. A blocking command gets a connection of its own. A cancelled pop
+  /// first puts back what it has taken; allow the user CLIENT ID and CLIENT UNBLOCK for that. The blocking commands of
+  /// server modules are not recognised, so give them a client of their own. Commands that would change a shared
+  /// connection, such as SELECT, MULTI and SUBSCRIBE, are refused.
   Task<Reply> call(Command command) const;
   template <class... Args>
   SKERRY_COPIES_ARGUMENTS Task<Reply> call(std::string_view name, const Args&... arguments) const {

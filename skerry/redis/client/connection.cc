@@ -216,16 +216,22 @@ Result<> Connection::check_capacity() const {
                                         has_too_many_calls ? "max_pending_calls" : "max_buffered_bytes"));
 }
 
-Connection::Pending& Connection::enqueue(std::span<const Command> commands, Exchange* exchange) {
+Connection::Pending& Connection::enqueue(std::span<const Command> commands, std::span<Reply> replies,
+                                         Exchange* exchange) {
   if (is_idle()) active_at_ = steady_now();
   if (unsent_.empty()) has_unsent_.set();
   for (const Command& command : commands) command.write_to(unsent_);
-  return pending_.emplace_back(exchange, commands.size());
+  return pending_.emplace_back(exchange, commands.size(), replies);
 }
 
 void Connection::send_and_forget(std::string_view name) {
   const Command command(name);
-  enqueue({&command, 1}, nullptr);
+  enqueue({&command, 1}, {}, nullptr);
+}
+
+void Connection::ask_for_id() {
+  const Command command("CLIENT", "ID");
+  enqueue({&command, 1}, {&id_, 1}, nullptr);
 }
 
 void Connection::dispatch(Reply& reply) {
@@ -242,7 +248,7 @@ void Connection::dispatch(Reply& reply) {
   }
   if (is_idle()) return close(Error::internal("the server sent a reply to no command"));
   Pending& pending = pending_.front();
-  if (pending.exchange != nullptr) pending.exchange->batch_.replies.last(pending.missing_replies)[0] = std::move(reply);
+  if (!pending.replies.empty()) pending.replies.last(pending.missing_replies)[0] = std::move(reply);
   if (--pending.missing_replies > 0) return;
   if (pending.exchange != nullptr) pending.exchange->wake();
   pending_.pop_front();
@@ -262,10 +268,11 @@ std::coroutine_handle<> Connection::Exchange::suspend(skerry::internal::PromiseB
   if (fiber_->cancelled()) return skerry::internal::end_cancelled(frame);
   result_ = connection_.check_capacity();
   if (!result_) return skerry::internal::transfer_to(frame->handle());
+  if (batch_.pops && connection_.id_.is_null()) connection_.ask_for_id();
   if (batch_.asking) connection_.send_and_forget("ASKING");
   if (batch_.subscribes) connection_.subscribed_ = true;
   connection_.block_time_ = batch_.block_time;
-  pending_ = &connection_.enqueue(batch_.commands, this);
+  pending_ = &connection_.enqueue(batch_.commands, batch_.replies, this);
   fiber_->begin_wait(this, frame);
   return std::noop_coroutine();
 }
@@ -279,6 +286,7 @@ void Connection::Exchange::wake() {
 bool Connection::Exchange::cancel() noexcept {
   if (!fiber_->try_claim()) return false;
   pending_->exchange = nullptr;
+  if (!batch_.pops) pending_->replies = {};
   return true;
 }
 

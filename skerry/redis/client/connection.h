@@ -30,6 +30,8 @@ struct Batch {
   bool asking = false;
   /// Makes the connection queue published messages from now on.
   bool subscribes = false;
+  /// The replies are stored even after a cancellation, so their places must outlive the connection's next close().
+  bool pops = false;
 };
 
 class Connection {
@@ -55,6 +57,8 @@ class Connection {
   bool is_ready() const { return was_ready_ && !error_; }
   bool was_ready() const { return was_ready_; }
   bool is_idle() const { return pending_.empty(); }
+  /// The reply to CLIENT ID, which precedes the first batch that pops. Null until it has arrived.
+  const Reply& id() const { return id_; }
   /// Why the connection was closed.
   const std::optional<Error>& error() const { return error_; }
   /// Whether a closed connection found the server down: it could not be opened, or the server stopped responding.
@@ -66,6 +70,8 @@ class Connection {
     /// Null if nobody waits for the replies.
     Exchange* exchange;
     std::size_t missing_replies;
+    /// Empty if the replies are dropped.
+    std::span<Reply> replies;
   };
 
   static Task<> run(std::shared_ptr<Connection> self);
@@ -76,14 +82,16 @@ class Connection {
   Task<> write_commands(net::Stream& stream);
   Task<> watch_silence();
   Result<> check_capacity() const;
-  Pending& enqueue(std::span<const Command> commands, Exchange* exchange);
+  Pending& enqueue(std::span<const Command> commands, std::span<Reply> replies, Exchange* exchange);
   void send_and_forget(std::string_view name);
+  void ask_for_id();
   void dispatch(Reply& reply);
   void queue_message(Reply& message);
 
   const std::shared_ptr<const Settings> settings_;
   const net::HostPort address_;
   const ServerRole role_;
+  Reply id_;
   std::string unsent_;
   std::deque<Pending> pending_;
   std::deque<Reply> messages_;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/async/finally.h"
 #include "skerry/async/internal/unwinding.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
@@ -10,6 +11,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/telemetry/log.h"
 #include "skerry/telemetry/span.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -17,6 +19,22 @@ namespace skerry::redis::internal {
 namespace {
 
 constexpr BackoffPolicy kFailoverBackoff{.first = std::chrono::milliseconds(10), .max = std::chrono::milliseconds(250)};
+constexpr std::chrono::milliseconds kUnblockInterval{1};
+
+// Closing the connection would end the command too, but lose a reply that is on its way. Until the command has
+// reached the server, CLIENT UNBLOCK does nothing.
+Task<> unblock(Node& node, const Connection& connection) {
+  for (std::uint32_t attempt = 1; !connection.is_idle(); ++attempt) {
+    Reply reply;
+    if (!connection.id().is_null()) {
+      const Command command("CLIENT", "UNBLOCK", connection.id().text());
+      const Batch batch{{&command, 1}, {&reply, 1}};
+      co_await node.send(batch);
+    }
+    co_await sleep(attempt * kUnblockInterval);
+    if (reply.is_error()) co_return;
+  }
+}
 
 Task<> exchange_on_lease(Request& request) {
   Result<> exchanged = co_await request.lease->connection().exchange(request.batch);
@@ -76,6 +94,7 @@ Result<> Dispatcher::classify(Request& request, std::span<const Command> command
           "{} would change a shared Redis connection; use transaction(), watch(), subscribe() or the client's options",
           upper_case(name)));
     }
+    if (traits.pops()) request.batch.pops = true;
     if (!traits.is_read_only()) request.is_repeatable = false;
     if (const std::uint16_t slot = is_cluster() ? traits.slot(command) : 0; slot != 0) {
       // The nodes would redirect such a transaction back and forth.
@@ -177,7 +196,29 @@ Task<> Dispatcher::send_dedicated(Request& request) {
   const bool needs_watching = request.batch.block_time.count() > 0 && settings_->deployment != Deployment::kStandalone;
   Task<> sent = exchange_on_lease(request);
   if (needs_watching) sent = race(std::move(sent), topology_->keep_current());
+  if (request.batch.pops) {
+    const auto clean_up = [this, &request](bool succeeded) -> Task<> {
+      if (!succeeded) co_await put_back(request);
+    };
+    // Each of put_back's steps has its own limit.
+    sent = finally(std::move(sent), clean_up, {.timeout = 3 * options().timeout});
+  }
   co_await std::move(sent);
+}
+
+Task<> Dispatcher::put_back(Request& request) {
+  (void)co_await with_timeout(options().timeout, unblock(*request.node, request.lease->connection())).result();
+  request.lease->connection().close(Error::cancelled("its caller has left"));
+  for (std::size_t i = request.batch.commands.size(); i-- > 0;) {
+    Reply& reply = request.batch.replies[i];
+    const std::optional<Command> undo = undo_pop(request.batch.commands[i], reply);
+    if (!undo) continue;
+    Request undoing{.batch = {{&*undo, 1}, {&reply, 1}}, .operation = (*undo)[0]};
+    co_await classify(undoing, undoing.batch.commands);
+    const Result<> undone = co_await with_timeout(options().timeout, execute(undoing)).result();
+    if (!undone)
+      log::error("cannot put back what a cancelled Redis command has popped", {{"error", undone.error().to_string()}});
+  }
 }
 
 void Dispatcher::apply(const Remedy& remedy, Request& request) {

@@ -71,6 +71,8 @@ class Dispatcher {
   Task<> deliver_in_span(Request& request);
   Task<> deliver(Request& request);
   Task<> send_dedicated(Request& request);
+  /// For a request whose caller will not get the replies.
+  Task<> put_back(Request& request);
   void apply(const Remedy& remedy, Request& request);
 
   const std::shared_ptr<const Settings> settings_;

@@ -3,6 +3,8 @@
 
 #include <boost/crc.hpp>
 
+#include <ranges>
+
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 
@@ -58,7 +60,29 @@ std::uint16_t slot_of(std::string_view key) {
   return static_cast<std::uint16_t>(xmodem.checksum() % kSlotCount);
 }
 
-CommandTraits::CommandTraits(std::string_view name) : read_only_(is_listed(name, kReadOnlyCommands)) {
+std::optional<Command> undo_pop(const Command& command, const Reply& reply) {
+  if (reply.elements().empty()) return std::nullopt;
+  const std::string name = upper_case(command[0]);
+  const std::string& key = reply[0].text();
+  if (name == "BLPOP") return Command("LPUSH", key, reply[1].text());
+  if (name == "BRPOP") return Command("RPUSH", key, reply[1].text());
+  // NX keeps the score of a member that has been added again since.
+  if (name == "BZPOPMIN" || name == "BZPOPMAX") return Command("ZADD", key, "NX", reply[2].text(), reply[1].text());
+  if (name == "BZMPOP") {
+    Command add("ZADD", key, "NX");
+    for (const Reply& member : reply[1].elements()) add.add(member[1].text()).add(member[0].text());
+    return add;
+  }
+  if (name != "BLMPOP") return std::nullopt;
+  const std::size_t keys = parse_number<std::size_t>(command[2]).value_or(0);
+  Command push(is_listed(command[3 + keys], "LEFT") ? "LPUSH" : "RPUSH", key);
+  for (const Reply& element : reply[1].elements() | std::views::reverse) push.add(element.text());
+  return push;
+}
+
+CommandTraits::CommandTraits(std::string_view name)
+    : read_only_(is_listed(name, kReadOnlyCommands)),
+      pops_(is_listed(name, "BLMPOP BLPOP BRPOP BZMPOP BZPOPMAX BZPOPMIN")) {
   if (is_listed(name, kKeylessCommands)) key_index_ = 0;
   if (is_listed(name, kSecondArgumentIsKey)) key_index_ = 2;
   if (is_listed(name, kThirdArgumentIsKey)) key_index_ = 3;

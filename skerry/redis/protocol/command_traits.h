@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "skerry/redis/command.h"
+#include "skerry/redis/reply.h"
 
 namespace skerry::redis::internal {
 
@@ -20,11 +21,16 @@ inline constexpr std::chrono::milliseconds kBlocksForever = std::chrono::years(1
 /// The cluster slot of a key, or of its {hash tag}.
 std::uint16_t slot_of(std::string_view key);
 
+/// The command that puts back what a blocking pop has taken. Nullopt for any other command, or if it took nothing.
+std::optional<Command> undo_pop(const Command& command, const Reply& reply);
+
 class CommandTraits {
  public:
   explicit CommandTraits(std::string_view name);
 
   bool is_read_only() const { return read_only_; }
+  /// Whether it is a blocking command whose reply has the only copy of what it takes.
+  bool pops() const { return pops_; }
   /// Whether the command would change the connection for the other tasks that share it.
   bool changes_connection(const Command& command) const;
   /// Returns slot 0 for a command without a key.
@@ -46,6 +52,7 @@ class CommandTraits {
 
   Kind kind_ = Kind::kPlain;
   bool read_only_ = false;
+  bool pops_ = false;
   /// 0 if there is no key.
   std::uint8_t key_index_ = 1;
 };

@@ -148,6 +148,31 @@ TEST_F(RedisClient, keeps_blocking_commands_off_the_shared_connection) {
   });
 }
 
+TEST_F(RedisClient, a_cancelled_pop_puts_back_what_it_has_taken) {
+  run([&]() -> Task<> {
+    const Client client = client_for(server.url());
+    const std::vector<Command> pops{Command("BLPOP", "jobs", 0), Command("BRPOP", "none", "jobs", 0),
+                                    Command("BLMPOP", 0, 2, "none", "jobs", "left", "COUNT", 2),
+                                    Command("BZPOPMAX", "jobs", 0), Command("BZMPOP", 0, 1, "jobs", "MIN", "COUNT", 2)};
+    const std::vector<std::string> fill_list{"RPUSH", "jobs", "a", "b", "c"};
+    const std::vector<std::string> fill_set{"ZADD", "jobs", "-inf", "a", "0.1", "b", "0.3", "c"};
+    for (const Command& pop : pops) {
+      const bool is_sorted = pop[0].starts_with("BZ");
+      const std::string outcome = co_await outcome_of(with_scope([&](Scope& scope) -> Task<> {
+        scope.go([&] { return client.call(pop); });
+        co_await until_reported(server, {"INFO"}, "blocked_clients:1");
+        // This blocks the worker, so the reply is still unread.
+        server.cli(is_sorted ? fill_set : fill_list);
+        scope.cancel();
+      }));
+      EXPECT_CONTAINS(outcome, "CANCELLED");
+      const Reply left = co_await client.call(is_sorted ? "ZRANGE" : "LRANGE", "jobs", 0, -1);
+      EXPECT_EQ(left[0].text() + left[1].text() + left[2].text() + left[3].text(), "abc") << pop[0];
+      co_await client.call("DEL", "jobs");
+    }
+  });
+}
+
 TEST_F(RedisClient, rejects_commands_that_would_change_the_shared_connection) {
   run([&]() -> Task<> {
     const Client client = client_for(server.url());
