@@ -4,6 +4,8 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -23,6 +25,7 @@
 #include "platform/supervisor/service_status.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/json.h"
 #include "skerry/base/unique_fd.h"
@@ -57,6 +60,25 @@ constexpr const char* kFindMysqlDependent =
 constexpr const char* kFindMysqlView =
     "select concat('the view ', table_schema, '.', table_name) from information_schema.views "
     "where table_schema <> ? and locate(?, view_definition) > 0 limit 1";
+// The port from which the server sees this connection come, or 0 for a Unix socket.
+constexpr const char* kFindPostgresClientPort = "select coalesce(inet_client_port(), 0)";
+constexpr const char* kFindMysqlClientPort =
+    "select cast(if(locate(':', host), substring_index(host, ':', -1), '0') as signed) "
+    "from information_schema.processlist where id = connection_id()";
+
+bool has_socket_on_port(std::int64_t port) {
+  const std::vector<std::string> descriptors = backup::names_in("/proc/self/fd").value_or(std::vector<std::string>());
+  return std::ranges::any_of(descriptors, [port](const std::string& name) {
+    // The port has the same place in an IPv4 address.
+    sockaddr_in6 address{};
+    socklen_t size = sizeof address;
+    const int descriptor = parse_number<int>(name).value_or(-1);
+    return ::getsockname(descriptor, reinterpret_cast<sockaddr*>(&address), &size) == 0 &&
+           (address.sin6_family == AF_INET || address.sin6_family == AF_INET6) && ntohs(address.sin6_port) == port;
+  });
+}
+
+bool is_socket_path(const std::string& host) { return host.empty() || host.starts_with('/') || host.starts_with('@'); }
 
 bool is_skerry_table(const std::string& name) { return name.starts_with("skerry_"); }
 
@@ -138,6 +160,17 @@ class Reset {
                                            database_.text(), sign));
   }
 
+  // A tunnel makes a connection of its own, so the server sees another port than this process has.
+  Task<> check_direct() {
+    const auto port = co_await connection_->exactly_one<std::int64_t>(
+        database_.engine == sql::Engine::kMysql ? kFindMysqlClientPort : kFindPostgresClientPort);
+    if (port == 0 ? std::ranges::all_of(database_.server.hosts, is_socket_path) : has_socket_on_port(port)) co_return;
+    co_await Error::failed_precondition(
+        "{} is behind a tunnel, a pooler or a container's port, so it may be on another machine; if it is on this one, "
+        "add --local",
+        database_.text());
+  }
+
   // A service whose migration was edited cannot start again, so what can be refused is refused before it stops.
   Task<> check() {
     if (!database_.other_services.empty())
@@ -145,6 +178,7 @@ class Reset {
     if (!database_.is_own) co_await refuse_shared("was chosen by a setting, so other programs may use it");
     if (is_sqlite()) co_return;
     co_await connect();
+    if (!options_.is_local) co_await check_direct();
     const auto exists =
         co_await connection_->one("select 1 from information_schema.schemata where schema_name = ?", database_.schema);
     if (!exists) {

@@ -15,6 +15,8 @@ namespace skerry::platform::database {
 struct ResetOptions {
   /// Also resets a database that other services or programs may use.
   bool may_be_shared = false;
+  /// The user vouches that a server whose connections are forwarded is on this machine.
+  bool is_local = false;
   bool keeps_copy = true;
   /// Calls the dashboard's API of the running system with a method and a path, and returns the body.
   std::function<Task<std::string>(std::string, std::string)> call_dashboard = {};

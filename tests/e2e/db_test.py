@@ -5,9 +5,13 @@ import contextlib
 import fcntl
 import os
 import re
+import select
+import socket
+import socketserver
 import sqlite3
 import subprocess
 import tempfile
+import threading
 import unittest
 from pathlib import Path
 
@@ -21,6 +25,26 @@ gateway:
 services:
   - {{name: notes, program: "{program}", working_directory: ., watch: [migrations]}}
 """
+
+
+class Tunnel(socketserver.ThreadingTCPServer):
+    """Forwards a free loopback port to another."""
+
+    daemon_threads = True
+
+    def __init__(self, port: int) -> None:
+        super().__init__(("127.0.0.1", 0), socketserver.BaseRequestHandler)
+        self.target = ("127.0.0.1", port)
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def finish_request(self, request: socket.socket, _: object) -> None:
+        with contextlib.suppress(ConnectionError), socket.create_connection(self.target) as far:
+            other = {request: far, far: request}
+            while True:
+                for ready in select.select(list(other), [], [])[0]:
+                    if not (data := ready.recv(65536)):
+                        return
+                    other[ready].sendall(data)
 
 
 class Loop(unittest.TestCase):
@@ -127,6 +151,16 @@ class OnPostgres(Loop):
         self.assertIn("Ada", self.sql("select n from names where n = 'ada';"))
         with Running(self.root / "skerry.yaml", self.binaries, ["--output", "text"], command="run"):
             self.assertIn("skerry run is using", self.shell("skerry db reset notes", code=1))
+
+    def test_a_server_behind_a_tunnel_may_be_remote(self):
+        server = self.enterContext(PostgresServer())
+        tunnel = self.enterContext(Tunnel(server.port))
+        self.addCleanup(tunnel.shutdown)
+        self.prepare(server.url.replace(f":{server.port}/", f":{tunnel.server_address[1]}/"))
+        with self.system() as dev:
+            self.add_note(dev, "precious")
+        self.assertIn("behind a tunnel", self.shell("skerry db reset notes --shared", code=1))
+        self.assertIn("removed 1 row of notes", self.shell("skerry db reset notes --local"))
 
 
 if __name__ == "__main__":

@@ -31,6 +31,7 @@ DbCommand::DbCommand(CLI::App& app) : command_(app.add_subcommand("db", "Open or
     add_overlay_option(*one);
   }
   resetting->add_flag("--shared", may_be_shared_, "Reset it even if other services or programs may use it");
+  resetting->add_flag("--local", is_local_, "The server behind a forwarded port is on this machine");
   resetting->add_flag("!--no-copy", keeps_copy_, "Keep no copy of the data");
 }
 
@@ -48,6 +49,7 @@ Result<> DbCommand::reset(const platform::database::DevDatabase& database) const
   dashboard.data = database.data;
   const platform::database::ResetOptions options{
       .may_be_shared = may_be_shared_,
+      .is_local = is_local_,
       .keeps_copy = keeps_copy_,
       .call_dashboard =
           [&dashboard](const std::string& method, std::string path) {

@@ -34,6 +34,7 @@ class DbCommand {
   std::string service_;
   std::string schema_;
   bool may_be_shared_ = false;
+  bool is_local_ = false;
   bool keeps_copy_ = true;
 };
 
