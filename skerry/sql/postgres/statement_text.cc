@@ -80,7 +80,7 @@ bool leaves_session_state(std::span<const Token> tokens, bool is_block = false) 
     const Token& next = tokens[i + 1];
     if (is_first && tokens[i].is({"SET", "RESET"}) && !next.is({"LOCAL", "TRANSACTION", "CONSTRAINTS"})) return true;
     if (tokens[i].is({"UPDATE"}) && next.is({"PG_SETTINGS"})) return true;
-    if (tokens[i].is({"WITH"}) && next.is({"HOLD"})) return true;
+    if (tokens[i].is({"HOLD"}) && next.is({"FOR"})) return true;
     if (is_lasting_set_config(tokens.subspan(i)) || is_lasting_temporary(tokens.subspan(i))) return true;
   }
   return false;
