@@ -179,7 +179,8 @@ struct RouteTable::Index {
     return std::ranges::all_of(served.closed, [&](const auto& passed) {
       const auto& [node, closed] = passed;
       if (node == served.node && served.deciding->overlaps(*closed)) return true;
-      return !may_share_content(*served.deciding->route, *closed->route);
+      const Route& wider = *served.deciding->route;
+      return !may_share_content(wider, *closed->route) && !may_be_aliases(wider, *closed->route);
     });
   }
 

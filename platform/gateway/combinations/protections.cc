@@ -29,6 +29,12 @@ std::string with_one_loopback(const std::string& server) {
   return is_local ? "127.0.0.1" + server.substr(server.rfind(':')) : server;
 }
 
+bool are_possible_aliases(std::string_view one, std::string_view other) {
+  if (one.starts_with("unix:") || other.starts_with("unix:")) return false;
+  if (one.contains(':') && other.contains(':')) return one.substr(one.rfind(':')) == other.substr(other.rfind(':'));
+  return one.contains(':') || other.contains(':');
+}
+
 bool needs_caller(const Route& route) {
   const std::optional<RouteAuth>& auth = route.settings.get<RouteAuthKeys>().auth;
   return auth && !auth->any_of.empty() && !auth->optional;
@@ -145,6 +151,16 @@ bool may_share_content(const Route& a, const Route& b) {
   if (!a.demands || !b.demands) return target_of(a) == target_of(b);
   const auto is_shared = [&](const std::string& server) { return b.demands->servers.contains(server); };
   return (!folder_of(a).empty() && !folder_of(b).empty()) || std::ranges::any_of(a.demands->servers, is_shared);
+}
+
+bool may_be_aliases(const Route& a, const Route& b) {
+  if (!a.demands || !b.demands) return are_possible_aliases(target_of(a), target_of(b));
+  for (const std::string& one : a.demands->servers) {
+    for (const std::string& other : b.demands->servers) {
+      if (are_possible_aliases(one, other)) return true;
+    }
+  }
+  return false;
 }
 
 std::string folder_of(const Route& route) { return route.demands ? route.demands->folder : ""; }

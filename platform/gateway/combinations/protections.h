@@ -49,6 +49,8 @@ bool is_weaker(const Route& route, const Route& model, const Protection& protect
 bool have_same_access(const Route& a, const Route& b);
 /// Whether the two can lead to one server, or both serve files.
 bool may_share_content(const Route& a, const Route& b);
+/// Whether the two may name one server in different ways: as a service and a URL, or as two hosts with the same port.
+bool may_be_aliases(const Route& a, const Route& b);
 
 /// As written. Empty if the route serves no files.
 std::string folder_of(const Route& route);

@@ -149,10 +149,13 @@ routes:
 - {path_prefix: /split, service: b, split: {service: a, percent: 100}, listeners: [main]}
 - {path_prefix: /split/admin, service: a, listeners: [office]}
 - {path_prefix: /alias, url: 'http://127.0.0.1:9', listeners: [main]}
-- {path_prefix: /alias/admin, url: 'http://one', listeners: [office]})";
+- {path_prefix: /alias/admin, url: 'http://one', listeners: [office]}
+- {path_prefix: /alias/service, service: a, listeners: [office]}
+- {path_prefix: /alias/host, url: 'http://127.0.0.2:9', listeners: [office]})";
   run(yaml, [this]() -> Task<> {
     co_await expect("/x", "a /x");
     for (const char* path : {"/admin/metrics", "/forms", "/split/admin", "/alias/admin"}) co_await expect(path, "404");
+    for (const char* path : {"/alias/service", "/alias/host"}) co_await expect(path, "404");
     co_await expect("/ADMIN/x", "404");
     co_await expect("/admin/x", "404", {{"host", "h.test"}});
   });

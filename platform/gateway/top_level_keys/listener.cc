@@ -89,7 +89,8 @@ Result<StagePtr> make_listener_filter_stage(Setup& setup, const Route& route) {
 void RouteListenerKeys::declare(Fields& fields) {
   if (fields.add("listeners", names,
                  "Only these listeners serve the route. The first is `main`. On others, its requests go to the next "
-                 "route, or get 404 if that could have the same server or both serve files.") &&
+                 "route, or get 404 if that could have the same server or both serve files. A `url` could be any "
+                 "service, or any other `url` with its port.") &&
       names->empty())
     fields.refuse("listeners", "name at least one listener");
   if (fields.removes_default("listeners"))
