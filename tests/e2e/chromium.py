@@ -38,7 +38,10 @@ MAX_TAB_STOPS = 100
 
 def program():
     """The browser to use, or nothing where there is none."""
-    return shutil.which(os.environ.get("SKERRY_CHROMIUM", "chromium"))
+    if chosen := os.environ.get("SKERRY_CHROMIUM"):
+        return shutil.which(chosen)
+    # The shell is the same engine without the browser's windows, which take two thirds of the processor time.
+    return shutil.which("chromium-headless-shell") or shutil.which("chromium")
 
 
 class Browser:

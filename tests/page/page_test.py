@@ -9,8 +9,12 @@ import shutil
 import subprocess
 import sys
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "e2e"))
+import chromium  # noqa: E402
+
 SKIPPED = 77
-ARGUMENTS = {"logic": [], "page": ["--config", "vitest.page.config.ts"]}
+# A process for each file of the logic would take three times as long as its tests.
+ARGUMENTS = {"logic": ["--no-isolate", "--maxWorkers=1"], "page": ["--config", "vitest.page.config.ts"]}
 
 
 def missing(web, tests):
@@ -20,7 +24,7 @@ def missing(web, tests):
     if not (web / "node_modules" / "vitest").is_dir():
         return "the page's packages are not installed: npm ci in web/"
     if tests == "page":
-        if shutil.which(os.environ.get("SKERRY_CHROMIUM", "chromium")) is None:
+        if chromium.program() is None:
             return "there is no Chromium: SKERRY_CHROMIUM, or chromium on the path"
         if not (web / "dist" / "index.html").is_file():
             return "the page is not built: npm run build in web/"
@@ -35,7 +39,8 @@ def main():
         return SKIPPED
     # Not by npm: `npm run test:page` builds first, and would take the page away from under others.
     vitest = web / "node_modules" / "vitest" / "vitest.mjs"
-    return subprocess.run(["node", str(vitest), "run", *ARGUMENTS[tests]], cwd=web, check=False).returncode
+    return subprocess.run(["node", str(vitest), "run", *ARGUMENTS[tests]], cwd=web, check=False,
+                          env=os.environ | {"SKERRY_CHROMIUM": chromium.program() or ""}).returncode
 
 
 if __name__ == "__main__":
