@@ -13,7 +13,8 @@ find_program(SKERRY_GO go)
 if(SKERRY_GO)
   add_test(NAME async_guide.go
     COMMAND ${SKERRY_GO} test -count=1 ./... WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/go)
-  set_tests_properties(async_guide.go PROPERTIES TIMEOUT 300
+  # With an empty cache, Go first compiles its own library, which takes a minute. `./dev conformance long` runs it.
+  set_tests_properties(async_guide.go PROPERTIES TIMEOUT 300 LABELS "conformance;long"
     ENVIRONMENT "GOPROXY=off;GOTOOLCHAIN=local")
 else()
   message(STATUS "go is missing: the Go samples of docs/learn/async.md are not run")

@@ -10,7 +10,7 @@ if(NOT SKERRY_SANITIZE)
     ${PROJECT_BINARY_DIR} g++)
   set_tests_properties(install.new_test.py PROPERTIES TIMEOUT 900 LABELS "conformance;long"
     SKERRY_NEEDS skerry_installable)
-  set_tests_properties(install.install_test.py PROPERTIES TIMEOUT 600 SKERRY_NEEDS skerry_installable)
+  set_tests_properties(install.install_test.py PROPERTIES TIMEOUT 600 LABELS long SKERRY_NEEDS skerry_installable)
   skerry_long_tests(install.new_test.py install.install_test.py)
   add_test(NAME install.configure_test.py COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/configure_test.py
     ${PROJECT_BINARY_DIR} g++)

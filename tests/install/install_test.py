@@ -43,17 +43,27 @@ class InstallTest(unittest.TestCase):
         cls.enterClassContext(mock.patch.dict(os.environ, cheap_builds.environment(cls.folder)))
         run("cmake", "--install", BUILD, "--prefix", cls.prefix)
 
-    def test_a_project_outside_builds_and_runs_against_what_is_installed(self):
-        build, source = self.folder / "build", self.folder / "consumer"
+    def configure(self, name: str) -> tuple[Path, Path]:
+        """Returns the build folder and the source folder of a copy of the project."""
+        build, source = self.folder / f"{name}-build", self.folder / name
         shutil.copytree(CONSUMER, source)
         shutil.copy(ROOT / "examples/gateway/main.cc", source / "own_gateway.cc")
         run("cmake", "-S", source, "-B", build, "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={self.prefix}",
             f"-DCMAKE_CXX_COMPILER={COMPILER}")
-        run("cmake", "--build", build, "--target", "greeter_proto_contract")
-        run("cmake", "--build", build)
+        return build, source
+
+    @unittest.skipUnless("SKERRY_LONG_TESTS" in os.environ, "run ./dev conformance long")
+    def test_a_library_on_its_own_and_a_gateway_build_and_run_against_what_is_installed(self) -> None:
+        build, _ = self.configure("parts")
+        run("cmake", "--build", build, "--target", "consumer", "own_gateway")
         self.assertEqual(run(build / "consumer", self.folder / "test.db"), '{"text":"hello","times":3}\n')
-        self.assertIn("--listen", run(build / "greeter", "--help"))
         self.assertIn("is valid", run(build / "own_gateway", "check", ROOT / "examples/gateway/skerry.yaml"))
+
+    def test_a_service_outside_builds_and_runs_against_what_is_installed(self) -> None:
+        build, source = self.configure("service")
+        run("cmake", "--build", build, "--target", "greeter_proto_contract")
+        run("cmake", "--build", build, "--target", "greeter")
+        self.assertIn("--listen", run(build / "greeter", "--help"))
 
         proto = source / "greeter.proto"
         changed = proto.read_text(encoding="utf-8").replace("string name = 1", "string name = 2")
