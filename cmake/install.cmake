@@ -105,6 +105,11 @@ function(skerry_install)
     ${PROJECT_BINARY_DIR}/proto/protovalidate/generated/skerry_protovalidate/buf/validate/validate.pb.h
     DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/skerry-protovalidate/buf/validate)
 
+  # An installed library needs machine code, which any compiler can link, beside the intermediate code.
+  if(CMAKE_INTERPROCEDURAL_OPTIMIZATION)
+    set_property(TARGET ${libraries} APPEND PROPERTY COMPILE_OPTIONS -ffat-lto-objects)
+  endif()
+
   set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/skerry)
   # The generator is part of the package: skerry_proto_library runs it in the project outside.
   install(TARGETS ${libraries} protoc-gen-skerry EXPORT skerryTargets)

@@ -30,6 +30,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-non-virtual-dtor -Wno-subobject-linkage -Wno-maybe-uninitialized)
   # With -fPIC, GCC would not inline a function that another library might replace.
   add_compile_options(-fno-semantic-interposition)
+  # Below a gigabyte, GCC does not collect its garbage, which is a fifteenth of its time.
+  add_compile_options(--param=ggc-min-heapsize=1048576)
 endif()
 
 # Before glibc 2.34, libraries pass this option on to their users, and the precompiled headers must agree with them.

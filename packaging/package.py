@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Makes the packages of a release.
 
-    package.py PROGRAM_BUILD LIBRARY_BUILD OUTPUT_DIRECTORY
+    package.py BUILD_DIRECTORY OUTPUT_DIRECTORY
 
-Both are static builds. The libraries come from one without link-time optimisation, so that clang can link them too.
+The build is one of the preset `lto`.
 """
 
 import datetime
@@ -89,16 +89,19 @@ def stage_libraries(prefix: Path, build: Path) -> None:
     (prefix / "bin/skerry").unlink()
     for program in (prefix / "bin").iterdir():
         run("objcopy", "--strip-debug", program)
+    # With GCC's intermediate code, every link of a service would compile the libraries again.
+    for library in prefix.glob("lib*/libskerry_*.a"):
+        run("objcopy", "--remove-section=.gnu.lto_*", "--remove-section=.gnu.debuglto_*", library)
     (prefix / "share/doc/libskerry-dev").mkdir(parents=True)
     shutil.copy(ROOT / "LICENSE", prefix / "share/doc/libskerry-dev/copyright")
     (prefix / "share/doc/libskerry-dev/packages.txt").write_text("\n".join(service_packages()) + "\n", encoding="utf-8")
 
 
-def main(programs: Path, libraries: Path, output: Path) -> None:
+def main(build: Path, output: Path) -> None:
     os.umask(0o022)
-    version = re.findall(r"\d+\.\d+\.\d+", run(programs / "bin/skerry", "--version"))[0]
+    version = re.findall(r"\d+\.\d+\.\d+", run(build / "bin/skerry", "--version"))[0]
     created = datetime.datetime.fromtimestamp(commit_time(), datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-    parts = components.components(programs)
+    parts = components.components(build)
     sbom = components.sbom(parts, version, run("git", "rev-parse", "HEAD", cwd=ROOT).strip(), created)
     documents = {"copyright": (ROOT / "LICENSE").read_text(encoding="utf-8"), "skerry.spdx.json": sbom,
                  components.LICENCE_FILE: components.licence_text(parts)}
@@ -106,13 +109,13 @@ def main(programs: Path, libraries: Path, output: Path) -> None:
     output.mkdir(parents=True)
     with tempfile.TemporaryDirectory(prefix="skerry-package-") as temporary:
         stage = Path(temporary)
-        stage_program(stage / "program/usr", programs, documents)
-        stage_libraries(stage / "libraries/usr", libraries)
+        stage_program(stage / "program/usr", build, documents)
+        stage_libraries(stage / "libraries/usr", build)
         name = f"skerry-{version}-linux-{ARCHITECTURE}"
         for part in ("program", "libraries"):
             shutil.copytree(stage / part / "usr", stage / name, dirs_exist_ok=True)
-        if needed_glibc(libraries / "bin/kit-protoc") == OLDEST_GLIBC:
-            stage_kit(stage / name, libraries, service_packages())
+        if needed_glibc(build / "bin/kit-protoc") == OLDEST_GLIBC:
+            stage_kit(stage / name, build, service_packages())
         for root in stage.iterdir():
             set_modes(root)
         write_rpm(stage / "program", version, output)
@@ -120,7 +123,7 @@ def main(programs: Path, libraries: Path, output: Path) -> None:
         shutil.copytree(stage / "program", stage / "image")
         write_image(stage / "image", "usr/bin/skerry", version, ARCHITECTURE, output / f"{name}.oci.tar")
         write_deb(stage / "program", "skerry", version, {
-            "Section": "net", "Depends": f"libc6 (>= 2.{needed_glibc(programs / 'bin/skerry')})",
+            "Section": "net", "Depends": f"libc6 (>= 2.{needed_glibc(build / 'bin/skerry')})",
             "Recommends": "ca-certificates", "Description": f"{SUMMARY}\n{DESCRIPTION}"}, output)
         write_deb(stage / "libraries", "libskerry-dev", version, {
             "Section": "libdevel", "Depends": ", ".join([f"skerry (= {version})", *service_packages()]),
@@ -134,6 +137,6 @@ def main(programs: Path, libraries: Path, output: Path) -> None:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 4:
+    if len(sys.argv) != 3:
         sys.exit(__doc__)
     main(*(Path(argument).absolute() for argument in sys.argv[1:]))

@@ -193,7 +193,7 @@ need_packages() {
 # clang on GCC's libstdc++ where it is installed, because GCC compiles more slowly (docs/adr/0007).
 compiler_option() {
   local name=g++ path
-  if [[ $toolchain != conda && ! $1 =~ ^(lto|static)$ ]] && type -P clang++-22 >/dev/null; then name=clang++-22; fi
+  if [[ $toolchain != conda && $1 != lto ]] && type -P clang++-22 >/dev/null; then name=clang++-22; fi
   [[ $1 =~ ^(clang|fuzz)$ ]] && name=clang++-22 || name=${SKERRY_CXX:-$name}
   path=$(type -P "$name") || fail "the compiler $name is not on PATH; install it, or use ./dev --toolchain conda"
   if [[ $name == clang++-22 ]]; then
