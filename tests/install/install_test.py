@@ -26,6 +26,7 @@ GENERATED_HEADERS = [
     (ROOT / "proto", "grpc/service_config/*.proto", MESSAGES),
     (ROOT / "proto", "opentelemetry/**/*.proto", SERVICES),
 ]
+long_form = unittest.skipUnless("SKERRY_LONG_TESTS" in os.environ, "run ./dev conformance long")
 
 
 def run(*command):
@@ -52,7 +53,7 @@ class InstallTest(unittest.TestCase):
             f"-DCMAKE_CXX_COMPILER={COMPILER}")
         return build, source
 
-    @unittest.skipUnless("SKERRY_LONG_TESTS" in os.environ, "run ./dev conformance long")
+    @long_form
     def test_a_library_on_its_own_and_a_gateway_build_and_run_against_what_is_installed(self) -> None:
         build, _ = self.configure("parts")
         run("cmake", "--build", build, "--target", "consumer", "own_gateway")
