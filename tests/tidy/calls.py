@@ -27,7 +27,7 @@ def shared_helper(name: str, pattern: str, helper: str, header: str, *allowed: s
 
 RULES = [
     # `co_await sleep` is a part of the runtime that tests may play with, as slow handlers and the like.
-    Rule("sleep", r"(?<!co_await )\b(sleep_for|sleep_until|u?sleep)\s*\(|\bnanosleep\s*\(|\btime\.sleep\(",
+    Rule("sleep", r"\b((?<!co_await )(sleep_for|sleep_until|u?sleep)\s*\(|nanosleep\s*\(|time\.sleep\()",
          "a test waits for a condition, never for a time", tests="alone"),
     Rule("thread", r"\bstd::j?thread\b(?!::id)|\bstd::async\b|\bpthread_create\b",
          "threads belong to the runtime: use go, blocking or parallel_map", allowed=("skerry/async/",), tests="exempt"),
@@ -97,9 +97,10 @@ def check_banned_calls(tree):
         for rule in RULES:
             if file.path.startswith(rule.allowed) or not obeys(file, rule):
                 continue
-            search = re.compile(rule.pattern).search
-            for number, line in enumerate(file.lines if rule.sees_literals else code_of(file), 1):
-                if search(line) and not file.allows(number, rule.name):
+            lines = file.lines if rule.sees_literals else code_of(file)
+            found = set(filter(re.compile(rule.pattern).search, set(lines)))
+            for number, line in enumerate(lines if found else (), 1):
+                if line in found and not file.allows(number, rule.name):
                     yield Problem(file.path, number, f"{rule.name}: {rule.instead}")
 
 

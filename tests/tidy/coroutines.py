@@ -16,6 +16,7 @@ LAMBDA = re.compile(r"\[(?P<captures>[^\[\]]*)\](?:\s*<[^()]*>)?\s*\((?P<paramet
                     r"\s*(?:mutable\s*)?->\s*(?:\w+::)*Task<")
 FUNCTION = re.compile(r"\bTask<[^;{}()]*>\s+(?P<name>[\w:~<>]+)\((?P<parameters>[^{};]*?)\)\s*(?:const\s*)?"
                       r"(?:override\s*)?(?:final\s*)?\{")
+BRACE = re.compile(r"[{}]")
 FAKE_FUNCTION = re.compile(r"(\.|->)on_\w+\s*=$")
 REFERENCE = re.compile(r"\bconst\s+[^,]*[^&]&(?!&)|&&")
 
@@ -24,10 +25,10 @@ def body_after(code, position):
     """The text from the next brace to its partner."""
     start = code.find("{", position)
     depth = 0
-    for end in range(start, len(code)):
-        depth += {"{": 1, "}": -1}.get(code[end], 0)
+    for brace in BRACE.finditer(code, start):
+        depth += 1 if brace[0] == "{" else -1
         if depth == 0:
-            return code[start:end + 1]
+            return code[start:brace.end()]
     return code[start:]
 
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The layers of ARCHITECTURE.md, read from the #include lines."""
 
+import functools
 import re
 from collections import deque
 from collections.abc import Collection, Iterator
@@ -90,12 +91,11 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
 GENERATED = (".pb.h", ".skerry.h")
 
 
+@functools.cache
 def includes(file):
     """(line number, path, whether it is quoted) of every #include. Comments are looked at too: they are rare enough."""
-    for number, line in enumerate(file.lines, 1):
-        match = INCLUDE.match(line)
-        if match:
-            yield number, match.group(2), match.group(1) == '"'
+    return [(number, match[2], match[1] == '"') for number, line in enumerate(file.lines, 1)
+            if (match := INCLUDE.match(line))]
 
 
 def folder_of(path):

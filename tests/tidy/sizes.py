@@ -35,6 +35,8 @@ def check_line_length(tree):
 
 def check_function_length(tree):
     for file in tree.files.values():
+        if len(file.lines) <= MAX_FUNCTION_LINES:
+            continue
         if file.is_cpp:
             functions = cpp_functions(file.code)
         elif file.path.endswith(".py"):
@@ -56,7 +58,8 @@ def cpp_functions(code):
     scopes: list[tuple[str, int, str]] = []  # (kind, first line, name)
     header_start = 0
     line = 1
-    for position, character in enumerate(code):
+    for mark in re.finditer(r"[\n{};]", code):
+        position, character = mark.start(), mark[0]
         if character == "\n":
             line += 1
         elif character == "{":

@@ -39,7 +39,7 @@ class File:
     def is_cpp(self):
         return self.path.endswith(CPP_ENDINGS)
 
-    @property
+    @cached_property
     def is_test(self):
         """Whether this is code that only tests run: such code may reach further and use threads."""
         name = self.path.rsplit("/", 1)[-1].rsplit(".", 1)[0]
@@ -117,7 +117,7 @@ LITERAL_OR_COMMENT = re.compile(
     | /\*.*?\*/
     | R"(?P<delimiter>[^()\\\s]{0,16})\(.*?\)(?P=delimiter)"
     | "(?:\\.|[^"\\\n])*"
-    | (?<![0-9a-fA-F])'(?:\\.|[^'\\\n])+'      # not the separator in 1'000
+    | '(?<![0-9a-fA-F]')(?:\\.|[^'\\\n])+'     # not the separator in 1'000
     """,
     re.VERBOSE | re.DOTALL,
 )
@@ -126,7 +126,7 @@ LITERAL_OR_COMMENT = re.compile(
 def strip_cpp(text):
     def blank(match):
         found = match.group(0)
-        inside = re.sub(r"[^\n]", " ", found)
+        inside = "\n".join(" " * len(line) for line in found.split("\n"))
         return inside if found[0] == "/" else f'"{inside[2:]}"'
 
     return LITERAL_OR_COMMENT.sub(blank, text)
