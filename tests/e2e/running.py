@@ -11,6 +11,7 @@ the platform is started with these in place of its own, and with the client prop
 
 import contextlib
 import dataclasses
+import functools
 import http.client
 import json
 import os
@@ -27,11 +28,14 @@ import urllib.parse
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests/support"))
+import processes  # noqa: E402
 from processes import (BETWEEN_LOOKS_SECONDS, LIMIT_SECONDS, Process, clean_environment,  # noqa: E402, F401
-                       free_address, free_ports, is_alive, process_status, process_table, suspend, wait_until)
+                       free_address, free_ports, is_alive, process_status, process_table, suspend)
 
 # The exit code that ctest takes for a test that was skipped.
 SKIPPED = 77
+# Here a look may start a program or run a query, so a long wait looks less often.
+wait_until = functools.partial(processes.wait_until, interval=None)
 
 
 @dataclasses.dataclass

@@ -35,6 +35,7 @@ Command = Sequence[str | Path]
 # Ten times what a start may take, and more on a machine that does other things as well.
 LIMIT_SECONDS = 60
 BETWEEN_LOOKS_SECONDS = 0.05
+LONGEST_PAUSE_SECONDS = 0.25
 SHOWN_CHARACTERS = 8000
 CRASH = re.compile(r": check failed: |\*\*\* fatal signal ")
 # The kernel gives the ports above these to outgoing connections and to whoever binds port 0.
@@ -52,13 +53,16 @@ _reservations: collections.deque[socket.socket] = collections.deque()
 
 
 def wait_until(what: str, condition: Callable[[], Found | None], limit: float = LIMIT_SECONDS,
-               interval: float = BETWEEN_LOOKS_SECONDS, details: Callable[[], str] = lambda: "") -> Found:
-    """Returns the first true result of `condition`. `details` ends the message if there is none in time."""
-    deadline = time.monotonic() + limit
+               interval: float | None = BETWEEN_LOOKS_SECONDS, details: Callable[[], str] = lambda: "") -> Found:
+    """Returns the first true result of `condition`. `details` ends the message if there is none in time. If `interval`
+    is None, the pause between two looks grows with the wait."""
+    begun = time.monotonic()
     while not (found := condition()):
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - begun
+        if waited > limit:
             raise AssertionError(f"waited {limit} s in vain: {what}\n{details()}".rstrip())
-        time.sleep(interval)  # tidy: allow(sleep) the pause between two looks
+        pause = min(max(waited / 10, BETWEEN_LOOKS_SECONDS), LONGEST_PAUSE_SECONDS)
+        time.sleep(pause if interval is None else interval)  # tidy: allow(sleep) the pause between two looks
     return found
 
 

@@ -133,7 +133,7 @@ def cut_once(hosts, orders, database, receiver):
     cut = time.monotonic()
     wait_until("five seconds of orders", lambda: orders.done[-1][0] > cut + 5, LIMIT)
     waiting = open_orders()
-    wait_until("these orders end", lambda: not waiting & open_orders(), LIMIT, 0.5)
+    wait_until("these orders end", lambda: not waiting & open_orders(), LIMIT, interval=0.5)
     flowing = time.monotonic() - cut
     wait_until("the receiver hears of it", lambda: heard("firing"), LIMIT,
                details=lambda: survivor.ctl("status") + survivor.ctl("hosts"))
@@ -141,7 +141,8 @@ def cut_once(hosts, orders, database, receiver):
     orders.gateway = None
     ip("link", "set", f"to-{victim.name}", "master", "hub")
     for one in hosts:
-        wait_until("all are up", lambda one=one: {host["state"] for host in one.hosts()} == {"up"}, LIMIT, 1)
+        wait_until("all are up", lambda one=one: {host["state"] for host in one.hosts()} == {"up"}, LIMIT,
+                   interval=1)
     # The new sender has missed that host before, during its own cut, and a relapse is resolved only after five minutes.
     wait_until("the receiver hears of the return", lambda: heard("resolved"), LIMIT + 300,
                details=lambda: survivor.ctl("status"))
@@ -160,7 +161,8 @@ def drill(stack, options, mode):
 
     # The pools grow while the shops copy their seed data.
     at_start = connections()
-    wait_until("three idle shops fit 100 connections", lambda: connections() < 100, 60, 1, lambda: str(connections()))
+    wait_until("three idle shops fit 100 connections", lambda: connections() < 100, 60, interval=1,
+               details=lambda: str(connections()))
     print(f"{mode}: three shops have {at_start} connections at their start, and {connections()} when idle", flush=True)
     orders = Orders()
     buyer = threading.Thread(target=orders.run)

@@ -92,7 +92,7 @@ class Cluster:
                 return None
 
         print(f"waiting until {what}", flush=True)
-        return running.wait_until(what, look, LIMIT_SECONDS, 0.3, self.report)
+        return running.wait_until(what, look, LIMIT_SECONDS, interval=0.3, details=self.report)
 
     def is_rolled_out(self) -> bool:
         return all(one["status"].get("observedGeneration") == one["metadata"]["generation"]
