@@ -141,6 +141,10 @@ struct Bank {
   int calls = 0;
 };
 
+Task<std::string> charge_patiently(Bank& bank, std::string order_id) {
+  co_return co_await retry({.attempts = 4}, [&] { return bank.charge_once(order_id, 250); });
+}
+
 struct Payment {
   Task<std::string> charge(std::string order_id, int cents) {
     co_return co_await call_through(retry({.attempts = 4, .budget = &budget}), breaker, bulkhead, timeout(200ms),
@@ -154,6 +158,8 @@ struct Payment {
 };
 
 TEST(Patterns, calls_that_fail) {
+  Bank bank;
+  EXPECT_EQ(run_without_leaks([&] { return charge_patiently(bank, "order-7"); }), "receipt for 250");
   Payment payment;
   EXPECT_EQ(run_without_leaks([&] { return payment.charge("order-7", 250); }), "receipt for 250");
 }

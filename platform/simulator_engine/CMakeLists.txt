@@ -42,7 +42,7 @@ if(SKERRY_BUILD_TESTS)
   skerry_test(simulator_test TIMEOUT 600 LONG_FORM
     SRCS checks_test.cc services_test.cc broker/contract_test.cc faults/schedule_test.cc search/search_test.cc
          stage/paged_file_test.cc faults/explorer_test.cc evidence_test.cc finer_faults_test.cc
-         servers/server_habits_test.cc servers/servers_test.cc
+         servers/server_habits_test.cc servers/servers_test.cc guide_test.cc
     DEPS skerry::cache skerry::platform_kafka skerry::saga skerry::service_queue skerry::sim skerry::simulator
          skerry_grpc_testing)
   skerry_keep_lines_for_tests(simulator_test)

@@ -69,10 +69,6 @@ Task<> retry_sample(Stub users, Message request) {
   User user = co_await retry({.attempts = 4, .per_try = 200ms}, [&] { return users.GetUser(request); });
 }
 
-Task<> plain_retry_sample(std::shared_ptr<Stub> users, Message request) {
-  User user = co_await retry({.attempts = 4}, [&] { return users->GetUser(request); });
-}
-
 Task<> retried_timeout_sample(std::shared_ptr<Stub> users, Message request) {
   RetryPolicy policy{.attempts = 4, .per_try = 200ms};
   policy.retryable = [](const Error& error) { return is_retryable(error) || error.code() == Code::kDeadlineExceeded; };

@@ -2,10 +2,12 @@
 //
 // Runs the code in docs/build/sagas.md. The outbox, events and participants are fakes with the same interfaces as the
 // real ones.
+#include "skerry/async/race.h"
 #include "skerry/http/routes.h"
 #include "skerry/saga/admin.h"
 #include "skerry/saga/barrier.h"
 #include "skerry/saga/testing/runner.h"
+#include "skerry/testing/eventually.h"
 #include "skerry/testing/test_service.h"
 
 namespace skerry::saga_guide {
@@ -41,6 +43,7 @@ class Outbox {
 struct Logistics {
   Task<std::string> ship(std::string, std::string) { co_return "T-17"; }
   Task<> cancel(std::string) { co_return; }
+  Task<> post_card(std::string) { co_await Error::unavailable("the printer is down"); }
 };
 
 Event charge_command(std::string work) { return {"Charge", std::move(work), ""}; }
@@ -72,6 +75,15 @@ saga::Definition<Purchase> purchase_saga(Logistics& logistics, Outbox& outbox) {
                         saga::state_name(ended.state), ended.reason, ended.data.tracking, ended.saga);
   });
   return purchase;
+}
+
+void add_card(saga::Definition<Purchase>& purchase, Logistics& logistics) {
+  purchase
+      .beside("card")  // runs in parallel with the previous step
+      .run([&](saga::Call<Purchase>& call) { return logistics.post_card(call.data.sku); })
+      .retry({.max_attempts = 1})                    // the partner takes no key, so the step runs at most once
+      .when_exhausted(saga::WhenExhausted::kStick);  // a failure waits for you
+  purchase.deadline(15min);                          // cancels a saga that runs for longer
 }
 
 /// The payment service's command handler, which publishes the reply.
@@ -125,6 +137,27 @@ TEST(SagaService, sends_the_first_command_of_a_purchase) {
   skerry::testing::TestService shop("shop", [&](Service& app) { sagas = set_up_sagas(app, logistics, outbox); });
   EXPECT_TRUE(shop.run([&] { return accept(shop.app().database(), *sagas.lock(), "p1", {.sku = "pear"}); }));
   EXPECT_EQ(outbox.events.at(0).work, "p1/charge");
+}
+
+TEST(SagaService, a_step_that_runs_at_most_once_sticks_when_it_fails) {
+  Logistics logistics;
+  saga::Definition<Purchase> purchase("purchase", 2);
+  purchase.step("pack").run([](saga::Call<Purchase>&) -> Task<> { co_return; });
+  add_card(purchase, logistics);
+  skerry::testing::TestService shop(
+      "shop", [](Service& app) { app.database({"create table purchases (id text, status text)"}); });
+  sql::Database& db = shop.app().database();
+  const Result<> stuck = shop.run([&]() -> Task<> {
+    saga::Runner sagas(db);
+    co_await sagas.create_tables();
+    co_await sagas.add(purchase);
+    co_await accept(db, sagas, "p1", {.sku = "pear"});
+    co_await race(sagas.run(), skerry::testing::eventually([&]() -> Task<bool> {
+                    const auto state = co_await sagas.state(db, "p1");
+                    co_return state == saga::State::kStuck;
+                  }));
+  });
+  EXPECT_TRUE(stuck);
 }
 
 class SagaGuide : public saga::RunnerTest {

@@ -15,7 +15,7 @@ skerry_library(service
   TESTS service_options_test.cc service_test.cc migration_flags_test.cc overload_test.cc boundaries_test.cc
   TEST_DEPS skerry::auth skerry::disk skerry_grpc_testing skerry::testing grpc_signup_proto)
 if(SKERRY_BUILD_TESTS)
-  skerry_test(service_compute_test SRCS compute_test.cc long_handlers_test.cc
+  skerry_test(service_compute_test SRCS compute_test.cc long_handlers_test.cc compute_guide_test.cc
     DEPS skerry::testing_service skerry_grpc_testing)
   skerry_test(api_client_test SRCS api_client_test.cc DEPS skerry::testing_service)
 endif()

@@ -40,6 +40,39 @@ void set_up_billing(Service& app) {
   });
 }
 
+Task<> add_entry(OrderPlaced order, sql::Transaction& tx) {
+  if (order.cents <= 0) co_await Error::invalid_argument("nothing to book");
+  co_await tx.execute("insert into entries values (?, ?)", order.id, order.cents);
+}
+
+void set_up_ledger(Service& app) {
+  app.database({"create table entries (id text not null, cents bigint not null)"});
+  const events::SubscribeOptions options{
+      .retry = {.max_attempts = 3},
+      // The key's later events become dead letters too, and you can send them all again in order.
+      .after_dead_letter = events::AfterDeadLetter::kHoldKey,
+      .handler_limit = 5s,
+  };
+  app.subscribe<OrderPlaced>("orders", add_entry, options);
+}
+
+void set_up_ordered_ledger(Service& app) {
+  app.database({"create table entries (id text not null, cents bigint not null)"});
+  app.subscribe<OrderPlaced>("orders", add_entry, {.ordering = events::Ordering::kBySequence});
+}
+
+namespace next_release {
+
+struct OrderPlaced {
+  std::string id;
+  std::int64_t cents;
+  std::string currency = "EUR";       // new: an old event gets the default
+  std::optional<std::string> coupon;  // new: empty in an old event
+};
+BOOST_DESCRIBE_STRUCT(OrderPlaced, (), (id, cents, currency, coupon))
+
+}  // namespace next_release
+
 Task<> charge_card(std::string /*idempotency_key*/, std::int64_t /*cents*/) { co_return; }
 
 void set_up_payment(Service& app) {
@@ -83,6 +116,26 @@ TEST(EventsGuide, an_event_that_arrives_twice_is_charged_once) {
   testing::TestService payment("payment", set_up_payment);
   for (int i = 0; i < 2; ++i) EXPECT_TRUE(payment.deliver("orders", OrderPlaced{"o-1", 990}, "o-1", {.id = "e-1"}));
   EXPECT_EQ(count_rows(payment, "charges"), 1);
+}
+
+TEST(EventsGuide, a_dead_letter_holds_its_key) {
+  testing::TestService ledger("ledger", set_up_ledger);
+  EXPECT_FALSE(ledger.deliver("orders", OrderPlaced{"o-1", 0}, "o-1"));
+  EXPECT_FALSE(ledger.deliver("orders", OrderPlaced{"o-1", 990}, "o-1"));  // valid, but its key is held
+  EXPECT_TRUE(ledger.deliver("orders", OrderPlaced{"o-2", 990}, "o-2"));
+}
+
+TEST(EventsGuide, an_early_event_waits_for_its_predecessor) {
+  testing::TestService ledger("ledger", set_up_ordered_ledger);
+  EXPECT_TRUE(ledger.deliver("orders", OrderPlaced{"o-1", 200}, "o-1", {.sequence = 2}));
+  EXPECT_EQ(count_rows(ledger, "entries"), 0);  // the second event waits for the first
+  EXPECT_TRUE(ledger.deliver("orders", OrderPlaced{"o-1", 100}, "o-1", {.sequence = 1}));
+  EXPECT_EQ(count_rows(ledger, "entries"), 2);
+}
+
+TEST(EventsGuide, the_next_release_reads_an_old_event) {
+  const auto order = parse_json<next_release::OrderPlaced>(to_json(OrderPlaced{"o-1", 990}));
+  EXPECT_EQ(to_json(order.value()), R"({"id":"o-1","cents":990,"currency":"EUR"})");
 }
 
 TEST(EventsGuide, a_payment_cancels_its_reminder) {

@@ -51,7 +51,28 @@ class ServiceJobs : public ::testing::Test {
 TEST(News, sends_a_digest_every_monday) {
   TestService news("news", set_up_news, {.start_time = "2030-01-01T12:00:00+08:00"});
   news.advance_clock(std::chrono::weeks(2));
-  EXPECT_EQ(digests_of(news).size(), 2U);
+  EXPECT_EQ(digests_of(news), RunIds({"2030-01-06T23:00:00Z", "2030-01-13T23:00:00Z"}));
+}
+
+void set_up_daily_news(Service& app) {
+  sql::Database& db = app.database({"create table digests (id text primary key)"});
+  const schedule::Options every_run_counts{
+      // By default, a run is skipped while an earlier one has not ended.
+      .overlap = schedule::Overlap::kWait,
+      // By default, only the latest starts of the runs that were due while the service was down.
+      .missed = schedule::Missed::kRunAll,
+      // By default, a failed run is not retried.
+      .retry = {.attempts = 4, .backoff = {.first = 1min, .max = 10min}},
+  };
+  app.schedule("digest", "@daily", every_run_counts, [&db](schedule::Run run) -> Task<> {
+    co_await db.execute("insert into digests (id) values (?) on conflict do nothing", run.id);
+  });
+}
+
+TEST(News, makes_up_for_an_outage) {
+  TestService news("news", set_up_daily_news, {.start_time = "2030-01-01T12:00:00Z"});
+  news.jump_clock(std::chrono::days(3));  // as if the service had been down
+  EXPECT_EQ(digests_of(news).size(), 3U);
 }
 
 TEST_F(ServiceJobs, advancing_runs_every_moment_and_jumping_misses_some) {

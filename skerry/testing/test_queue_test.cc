@@ -72,6 +72,34 @@ TEST(TestQueue, runs_a_delayed_task_when_the_clock_has_moved) {
   EXPECT_EQ(emails.handled().size(), 1U);
 }
 
+Task<> push_in_three_ways(queue::Queue<SendEmail> emails, SendEmail email) {
+  co_await emails.push(email, {.delay = 24h});                        // starts later, by up to 30 days
+  co_await emails.push(email, {.priority = queue::Priority::kHigh});  // overtakes the backlog
+  co_await emails.push(email, {.unique_key = "report-7"});  // adds nothing while a task with that key waits or runs
+}
+
+void work_gently(Service& app, const queue::Queue<SendEmail>& emails) {
+  const queue::WorkOptions options{
+      .concurrency = 4,        // tasks at a time; 16 by default
+      .max_attempts = 10,      // 6 by default
+      .attempt_timeout = 30s,  // five minutes by default
+      .drain_timeout = 10s,    // for running handlers when the service stops; 3 s by default
+  };
+  app.work(emails, send, options);
+}
+
+TEST(TestQueue, pushes_and_works_with_options) {
+  TestService mailer("mailer", [](Service& app) {
+    const auto emails = app.queue<SendEmail>("email", {.database = &app.database()});
+    app.post("/three", [emails] { return push_in_three_ways(emails, {"buyer"}); });
+    work_gently(app, emails);
+  });
+  TestQueue<SendEmail> emails(mailer, "email");
+  EXPECT_EQ(mailer.post("/three").status, 204);
+  EXPECT_EQ(emails.pushed(3).size(), 3U);
+  EXPECT_EQ(emails.handled(2).size(), 2U);
+}
+
 TEST(TestQueue, a_move_of_the_clock_waits_for_each_task_and_retry_on_the_way) {
   const auto set_up = [](Service& app) {
     auto emails = app.queue<SendEmail>("email", {.database = &app.database()});

@@ -8,4 +8,6 @@ endif()
 
 skerry_test(models_modules_test SRCS modules_test.cc
   DEPS skerry::cache skerry::config skerry::events skerry::http skerry::queue skerry::saga skerry::sql)
-skerry_test(models_guide_test SRCS guide_test.cc DEPS skerry::cache skerry::service skerry::sql skerry::testing_service)
+skerry_test(models_guide_test SRCS guide_test.cc
+  DEPS skerry::cache skerry::redis_testing skerry::service skerry::sql skerry::testing_service)
+skerry_add_migrations(models_guide_test FILES migrations/0001_users.sql migrations/0002_add_email.sql)
