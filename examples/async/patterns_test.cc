@@ -152,9 +152,9 @@ struct Payment {
   }
 
   Bank bank;
-  RetryBudget budget;
-  CircuitBreaker breaker;
-  Bulkhead bulkhead{{.running = 16, .waiting = 64}};
+  RetryBudget budget;                                 // caps the share of calls that are retries
+  CircuitBreaker breaker;                             // fails calls at once after many have failed
+  Bulkhead bulkhead{{.running = 16, .waiting = 64}};  // limits how many run at a time
 };
 
 TEST(Patterns, calls_that_fail) {

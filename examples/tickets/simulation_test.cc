@@ -19,9 +19,11 @@ sim::System ticket_sale() {
     co_await world.post("http://order/orders", to_json(Order{user}));
   });
 
+  // Checked after every commit.
   system.always("free plus reserved seats is constant", [](sim::World& world) {
     EXPECT_EQ(world.number("stock", "select free + (select count(*) from reservations where seats) from hall"), 100);
   });
+  // Has two simulated minutes to become true once the faults have ended.
   system.eventually("each seat is paid once", [](sim::World& world) {
     EXPECT_EQ(world.query<int>("stock", "select id from reservations where seats order by id"),
               world.query<int>("payment", "select order_id from charges where paid order by order_id"));

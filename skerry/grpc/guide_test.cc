@@ -42,6 +42,7 @@ struct Shelf final : ShelfService {
     co_return Error::not_found("no book {}", request.id());
   }
   Task<> List(ListRequest, grpc::Sender<Book> responses) override {
+    // send waits for a slow receiver, so a stream of any length uses little memory.
     for (const Book& book : books) co_await responses.send(book);
   }
   Task<AddResponse> Add(grpc::Receiver<Book> requests) override {
@@ -89,6 +90,7 @@ void run_guide(std::function<Task<>(ShelfService& shelf, std::string address)> b
 
 TEST(GrpcGuide, one_request_has_one_response_or_an_error) {
   run_guide([](ShelfService& shelf, std::string) -> Task<> {
+    // The deadline travels to the server, and on to the calls that the server makes.
     Book book = co_await with_timeout(200ms, shelf.Find(request_for(1)));
     EXPECT_EQ(book.title(), "Ulysses");
 

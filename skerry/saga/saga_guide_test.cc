@@ -54,6 +54,7 @@ Event charged(std::string work, const saga::Reply& reply) {
 
 saga::Definition<Purchase> purchase_saga(Logistics& logistics, Outbox& outbox) {
   saga::Definition<Purchase> purchase("purchase", 1);
+  // A command takes a transaction. It publishes a message, and the outcome arrives as a reply.
   purchase.step("charge")
       .run([&](sql::Transaction& tx, saga::Call<Purchase>& call) -> Task<> {
         co_await outbox.publish(tx, charge_command(call.key), call.saga);
@@ -62,6 +63,7 @@ saga::Definition<Purchase> purchase_saga(Logistics& logistics, Outbox& outbox) {
         co_await outbox.publish(tx, refund_command(call.key), call.saga);
       })
       .timeout(30s);
+  // A call runs in this process, and its result is the outcome.
   purchase.step("ship")
       .run([&](saga::Call<Purchase>& call) -> Task<> {
         const std::string tracking = co_await logistics.ship(call.key, call.data.sku);

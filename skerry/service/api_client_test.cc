@@ -46,11 +46,13 @@ struct Decline {
 BOOST_DESCRIBE_STRUCT(Decline, (), (code))
 
 void set_up_shop(Service& app) {
+  // The key comes from the configuration, so a new one needs no restart.
   const auto config = app.config<ShopConfig>();
   const ApiClient pay(app, "pay",
                       {.url = "https://api.pay.example/v1", .key = ApiKey::bearer({config, &ShopConfig::pay_key})});
 
   app.get("/charges/{id}", [pay](http::Request request) -> Task<Charge> {
+    // find returns nullopt for 404, and {} percent-encodes its value.
     const std::optional<Charge> charge = co_await pay.find<Charge>({"/charges/{}", request.param("id")});
     if (!charge) co_return Error::not_found("no such charge");
     co_return *charge;

@@ -51,6 +51,8 @@ void set_up(Service& app) {
 
   app.get("/search/{text}", [=](http::Request request) -> Task<std::vector<int>> {
     Vector wanted = co_await embed(request.param("text"));
+    // If the request is cancelled, the token asks the function to stop.
+    // The handler always waits for it to return, so it may use the handler's variables.
     co_return co_await cpu.run([&](const std::stop_token& stop) { return index.get()->nearest(wanted, stop); });
   });
 }
@@ -166,6 +168,8 @@ Task<> compact_for_ever(std::int64_t token) {
 void hold_a_shard(Service& app) {
   const Slot slot = app.slot();
   auto store = app.resource<Store>("store", [slot] { return Store::open(slot.directory); });
+  // If the leader dies, another instance takes over. A leader that loses the registry has its task cancelled.
+  // A task that fails stops the service.
   app.lead("compaction", [](std::int64_t token) { return compact_for_ever(token); });
   app.serve<IndexService>(std::make_shared<skerry::testing::EchoImplementation>());
 }

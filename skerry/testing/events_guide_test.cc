@@ -78,8 +78,10 @@ Task<> charge_card(std::string /*idempotency_key*/, std::int64_t /*cents*/) { co
 void set_up_payment(Service& app) {
   sql::Database& db = app.database({"create table charges (id text not null)"});
   app.subscribe<OrderPlaced>("orders", [&db](OrderPlaced order, events::EventContext context) -> Task<> {
+    // This can run again after a crash. The provider recognises the repeat by the event's ID.
     co_await charge_card(context.event().id, order.cents);
     co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
+      // Adds the event to the inbox, and returns false if it is already there.
       const bool is_first = co_await context.claim(tx);
       if (is_first) co_await tx.execute("insert into charges values (?)", order.id);
     });
@@ -87,6 +89,7 @@ void set_up_payment(Service& app) {
 }
 
 Task<> expect_payment(Service& app, sql::Transaction& tx, std::string id) {
+  // With a name, the event can be cancelled until it is sent.
   const events::PublishOptions later{.delay = 15min, .schedule_name = "overdue/" + id};
   co_await app.publish(tx, "reminders", PaymentOverdue{id}, id, later);
 }

@@ -80,19 +80,21 @@ Task<http::Response> require_key(http::Request request, http::Next next) {
 }
 
 void set_up_books(Service& app) {
-  app.routes().use(http::access_log());
-  app.routes().use(http::compress());
-  app.routes().use(http::cors({.origins = {"https://books.example"}}));
+  app.routes().use(http::access_log());                                  // access_log.h
+  app.routes().use(http::compress());                                    // compress.h
+  app.routes().use(http::cors({.origins = {"https://books.example"}}));  // cors.h
 
   sql::Database& db = app.database({
       "create table books (id integer primary key, title text unique, year integer)",
       "create table loans (book integer primary key references books on delete cascade)",
   });
 
+  // A handler runs long after the function that added it has returned.
+  // Capture by value, except for what the service owns, such as app and db.
   app.post("/books", [&db](http::FromJson<NewBook> book) -> Task<http::Created<Book>> {
     const Book added = co_await db.exactly_one<Book>("insert into books (title, year) values (?, ?) returning *",
                                                      book->title, book->year);
-    co_return {added, fmt::format("/books/{}", added.id)};
+    co_return {added, fmt::format("/books/{}", added.id)};  // the status 201, and Location
   });
 
   app.get("/books/{id}", [&db](http::FromPath<BookPath> path) -> Task<Book> {
@@ -114,6 +116,7 @@ void set_up_books(Service& app) {
   });
 
   app.get("/books", [&db](http::Paging<std::int64_t> paging) -> Task<http::Page<Book>> {
+    // Clients can forge cursors, so the query itself must select only what the caller may see.
     std::vector<Book> books = co_await db.query<Book>("select * from books where id > ? order by id limit ?",
                                                       paging.after.value_or(0), paging.fetch_count());
     co_return paging.page(std::move(books), &Book::id);
@@ -126,6 +129,8 @@ void set_up_books(Service& app) {
   });
 
   app.get("/featured", [&app]() -> Task<Book> {
+    // Always set a timeout, because the client itself limits only how long it takes to connect.
+    // An error status becomes an Error, so a 404 from reviews becomes a 404 of /featured.
     co_return co_await with_timeout(2s, http::get_json<Book>(app.http_client(), "http://reviews/best-book"));
   });
 

@@ -32,6 +32,8 @@ void set_up_mailer(Service& app) {
   app.post("/users/{address}", [&db, emails](http::Request request) -> Task<http::Response> {
     const SendEmail welcome{.to = request.param("address")};
     co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
+      // Queues the task only if the transaction commits. The task waits in the database until the
+      // broker has it, so registering works while the broker is down.
       co_await emails.push(tx, welcome);
       co_await tx.execute("insert into users values (?)", welcome.to);
     });
