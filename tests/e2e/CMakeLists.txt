@@ -104,9 +104,6 @@ endforeach()
 set_tests_properties(e2e.events_crash_test e2e.events_faults_test PROPERTIES LABELS long TIMEOUT 1200)
 # Each of these takes over a processor minute, or nearly. tests/smoke keeps a case of each.
 set_tests_properties(e2e.hosts_test e2e.postgres_test e2e.restic_test e2e.ssh_test PROPERTIES LABELS conformance)
-set_tests_properties(e2e.postgres_test PROPERTIES
-  ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN};SKERRY_CRASH_ORDERS=40;SKERRY_CRASH_ROUNDS=1")
-set_tests_properties(e2e.identity_test e2e.jobs_test e2e.migrate_test e2e.db_test PROPERTIES
-  ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN}")
+set_tests_properties(e2e.postgres_test PROPERTIES ENVIRONMENT "SKERRY_CRASH_ORDERS=40;SKERRY_CRASH_ROUNDS=1")
 
 add_subdirectory(ledger)

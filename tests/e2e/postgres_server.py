@@ -2,6 +2,7 @@
 """A PostgreSQL server on a free loopback port and in a temporary directory. It dies with the test."""
 
 import contextlib
+import glob
 import json
 import os
 import pathlib
@@ -14,7 +15,8 @@ import typing
 
 import running
 
-PROGRAMS = pathlib.Path(os.environ.get("SKERRY_POSTGRES_BIN", "/usr/lib/postgresql/15/bin"))
+INITDB = max(glob.glob("/usr/lib/postgresql/*/bin/initdb"), default=shutil.which("initdb") or "initdb")
+PROGRAMS = pathlib.Path(os.environ.get("SKERRY_POSTGRES_BIN", os.path.dirname(INITDB)))
 # Without fsync, commits still survive kill -9, because the kernel keeps the written pages.
 SETTINGS = ("--unix-socket-directories=", "--fsync=off", "--max-connections=200", "--dynamic-shared-memory-type=mmap")
 

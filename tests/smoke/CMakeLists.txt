@@ -10,8 +10,7 @@ set_tests_properties(smoke.etcdctl smoke.kcat smoke.tls PROPERTIES TIMEOUT 300 S
 function(skerry_smoke_test name)
   add_test(NAME smoke.${name}
     COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/e2e/${name}_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${ARGN})
-  set_tests_properties(smoke.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77
-    ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN})
+  set_tests_properties(smoke.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
   skerry_long_tests(smoke.${name})
 endfunction()
 skerry_smoke_test(hosts Hosts.test_calls_stay_on_their_host_until_it_has_no_instance)

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <cstdlib>
 #include <fstream>
 
 #include "skerry/testing/certificate_authority.h"
@@ -11,11 +12,15 @@
 namespace skerry::amqp {
 namespace {
 
-// The wrappers in /usr/sbin switch to the system's user and directories.
-constexpr std::string_view kPrograms = "/usr/lib/rabbitmq/bin/";
 constexpr const char* kErlangFlags =
     "ERL_FLAGS=+S 1:1 +SDcpu 1:1 +SDio 4 +sbwt none +sbwtdcpu none +sbwtdio none -start_epmd false "
     "-kernel inet_dist_use_interface {127,0,0,1}";
+
+// Debian's wrappers in /usr/sbin switch to the system's user and directories.
+std::string program(std::string_view name) {
+  const char* chosen = std::getenv("SKERRY_RABBITMQ_BIN");  // NOLINT(concurrency-mt-unsafe): no test sets it
+  return fmt::format("{}/{}", chosen != nullptr ? chosen : "/usr/lib/rabbitmq/bin", name);
+}
 
 }  // namespace
 
@@ -39,7 +44,7 @@ TestServer::TestServer() {
                           "RABBITMQ_LOGS=-"};
   epmd_.start({"epmd"}, file("epmd.log"), options_);
   epmd_.wait_until([&] { return conformance::accepts_connections(epmd_port); });
-  process_.start({fmt::format("{}rabbitmq-server", kPrograms)}, file("server.log"), options_);
+  process_.start({program("rabbitmq-server")}, file("server.log"), options_);
   process_.wait_until([this] { return conformance::accepts_connections(port_); });
 }
 
@@ -81,7 +86,7 @@ void TestServer::restart() {
 }
 
 std::string TestServer::control(std::vector<std::string> arguments) const {
-  arguments.insert(arguments.begin(), fmt::format("{}rabbitmqctl", kPrograms));
+  arguments.insert(arguments.begin(), program("rabbitmqctl"));
   return conformance::output_of(std::move(arguments), options_);
 }
 

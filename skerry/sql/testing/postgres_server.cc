@@ -5,6 +5,7 @@
 #include <libpq-fe.h>
 
 #include <csignal>
+#include <cstdlib>
 #include <fstream>
 
 #include "tests/support/ports.h"
@@ -28,7 +29,10 @@ wal_keep_size = 64MB
 jit = off
 )";
 
-std::string program(std::string_view name) { return fmt::format("{}/{}", SKERRY_POSTGRES_BIN, name); }
+std::string program(std::string_view name) {
+  const char* chosen = std::getenv("SKERRY_POSTGRES_BIN");  // NOLINT(concurrency-mt-unsafe): no test sets it
+  return fmt::format("{}/{}", chosen != nullptr ? chosen : SKERRY_POSTGRES_BIN, name);
+}
 
 conformance::ChildOptions as_server() { return {.user = kUser, .directory = "/"}; }
 

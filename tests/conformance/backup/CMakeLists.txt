@@ -10,9 +10,9 @@ add_test(NAME conformance.backup.repository
 # Under a sanitizer, one shop needs two cores while it copies its seed data.
 set_tests_properties(conformance.backup.moments conformance.backup.postgres_and_kafka conformance.backup.repository
   PROPERTIES PROCESSORS 2
-  TIMEOUT 1800 SKIP_RETURN_CODE 77 SKERRY_NEEDS programs ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN})
+  TIMEOUT 1800 SKIP_RETURN_CODE 77 SKERRY_NEEDS programs)
 # `skerry migrate` to Apache Kafka and etcd.
 add_test(NAME conformance.backup.migrate
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/engines_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 set_tests_properties(conformance.backup.migrate PROPERTIES
-  TIMEOUT 900 SKIP_RETURN_CODE 77 SKERRY_NEEDS e2e_programs ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN})
+  TIMEOUT 900 SKIP_RETURN_CODE 77 SKERRY_NEEDS e2e_programs)

@@ -11,7 +11,7 @@ function(skerry_config_test name script etcd members)
   add_test(NAME conformance.config.${name}
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} $<TARGET_FILE_DIR:config-probe>)
   set(environment PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/e2e SKERRY_TEST_ETCD=${etcd} SKERRY_TEST_MEMBERS=${members}
-    SKERRY_TEST_NEEDS=${ARGN} SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN})
+    SKERRY_TEST_NEEDS=${ARGN})
   set_tests_properties(conformance.config.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77
     ENVIRONMENT "${environment}" SKERRY_NEEDS "skerry;config-probe")
   skerry_long_tests(conformance.config.${name})

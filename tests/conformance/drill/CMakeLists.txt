@@ -11,7 +11,6 @@ if(NOT SKERRY_SANITIZE)
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} --skip-unless SKERRY_DRILL)
   set_tests_properties(conformance.drill.incidents conformance.drill.quiet conformance.drill.releases
     PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77
-    ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN}
     SKERRY_NEEDS "shop-payment-faulty;$<IF:$<TARGET_EXISTS:search_programs>,search_programs,skerry>")
   set_tests_properties(conformance.drill.incidents PROPERTIES RUN_SERIAL ON)
   skerry_long_tests(conformance.drill.quiet)

@@ -69,8 +69,7 @@ endforeach()
 
 add_test(NAME conformance.kafka.connect.debezium
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/connect_test.py $<TARGET_FILE:skerry>)
-set_tests_properties(conformance.kafka.connect.debezium PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77
-  ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN}")
+set_tests_properties(conformance.kafka.connect.debezium PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 
 # The suites of events, sagas and the shop with TLS and SCRAM: on our broker, and on 1 and 3 nodes of Apache Kafka.
 set(suites e2e_programs events_test saga_test)
@@ -103,7 +102,7 @@ foreach(engine Sqlite Postgres)
   add_test(NAME ${name}
     COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/e2e/fault_schedule_test.py
       ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} On${engine})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 3600 ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 3600)
   if(SKERRY_SANITIZE)
     # A sanitized shop on two machines keeps two processors busy while it starts.
     set_tests_properties(${name} PROPERTIES PROCESSORS 2)
