@@ -14,12 +14,16 @@ import threading
 import unittest
 from typing import Any
 
+import memory
 import running
 from endpoint import Delivery, Endpoint
 from running import Answer, wait_until
 from standalone import Standalone, binary, environment
 
 APP = [sys.executable, "-B", str(pathlib.Path(__file__).resolve().parent / "sidecar" / "app.py")]
+PEAK_OF = """import resource, subprocess, sys
+subprocess.run(sys.argv[1:], check=True)
+print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss * 1024)"""
 QUICK = {"attempts": 3, "delay": "1ms"}
 TRIGGERS: dict[str, dict[str, Any]] = {
     "binary": {"topic": "modes", "headers": {"authorization": "Bearer token"}},
@@ -339,6 +343,24 @@ class SeparateProcesses(Standalone):
                                                "http://127.0.0.1:1/${NO_SUCH_NAME}"))
         self.assertEqual(running.request(gateway.url, "POST", "/events", "forged").status, 404)
         self.assertLess(running.request(gateway.url, "POST", "/orders", "other").status, 300)
+
+    def test_dead_letters_are_settled_in_less_memory_than_they_fill(self) -> None:
+        count, size = 250, 900_000
+        address = self.server("kafka").url.removeprefix("http://")
+        death = {"reason": "failed", "error": "", "attempts": 1, "topic": "big", "partition": 0, "offset": 0,
+                 "timestamp": "2026-01-01T00:00:00Z", "group": "g", "died_at": "2026-01-01T00:00:00Z"}
+        kcat = ["kcat", "-P", "-b", address, "-p", "0", "-K", ":"]
+        subprocess.run([*kcat, "-t", "big"], input=b"k:first\n", check=True)
+        subprocess.run([*kcat, "-t", "big.g.dlq", *(f"-Hdlq_{name}={value}" for name, value in death.items())],
+                       input=b"".join(b"%d:%s\n" % (key, b"x" * size) for key in range(count)), check=True)
+        for action, chosen, settled in (("discard", "0:0", 1), ("redrive", "--all", count - 1)):
+            command = [binary("skerry"), "ctl", "dlq", action, "big", "g", chosen, "--kafka", address]
+            said, peak = subprocess.run([sys.executable, "-c", PEAK_OF, *command], stdout=subprocess.PIPE, text=True,
+                                        check=True, env=environment()).stdout.splitlines()
+            self.assertIn(f" {settled} dead letter", said)
+            print(f"{action}: {int(peak) // 10**6} MB")
+            if not memory.is_sanitized(binary("skerry")):
+                self.assertLess(int(peak), count * size, action)
 
     def test_the_users_of_a_broker_may_have_names_that_are_not_property_keys(self) -> None:
         names, users = ["orders@example.com", "svc:order", "zoë,1"], self.folder / "users"

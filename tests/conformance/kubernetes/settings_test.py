@@ -90,6 +90,18 @@ triggers: [{name: a, topic: t, service: a, path: /in, headers: {x-key: '${KEY}'}
         self.assertEqual(to_program, {"service": "a", "path": "/in"})
         self.assertRegex(to_command["url"], r"^http://b\b")
 
+    def test_the_gateway_gets_a_variable_of_a_triggers_url_only_to_close_its_path(self):
+        deployed = self.deploy("""
+gateway: {routes: [{path_prefix: /, url: 'http://near.test'}]}
+triggers:
+  - {name: a, topic: t, url: 'http://near.test/in?key=${QUERY}'}
+  - {name: b, topic: t, url: 'http://near.test/${NEAR}'}
+  - {name: c, topic: t, url: 'http://far.test/${FAR}'}""")
+        self.assertEqual(deployed.project("skerry-gateway")["triggers"],
+                         [{"url": "http://near.test/in"}, {"url": "http://near.test/${NEAR}"}])
+        variables = deployed.environment("Deployment", "skerry-gateway")
+        self.assertEqual({"QUERY", "NEAR", "FAR"} & variables.keys(), {"NEAR"})
+
     def test_a_command_learns_where_to_listen(self):
         deployed = self.deploy("services: [{name: a, command: 'x ${HOST}:$PORT'}]")
         self.assertEqual(deployed.environment("Deployment", "a")["HOST"], "0.0.0.0")
