@@ -12,6 +12,7 @@ SIDECAR = os.environ["SKERRY_SIDECAR_URL"]
 class Notes(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["content-length"]))
+        # Copying these three headers to the requests that it makes keeps all steps in one trace.
         trace = {name: self.headers[name] for name in ("traceparent", "tracestate", "baggage") if name in self.headers}
         if self.path == "/events":
             answer = urlopen(Request(f"{SIDECAR}/call/hello/hello/{quote(body)}", headers=trace))
