@@ -267,6 +267,8 @@ class Configuration(Standalone):
         self.certificate("staff-ca")
         (self.folder / "operator.bcrypt").write_text("$2b$10$" + "." * 53)
         secrets = dict.fromkeys(("CLIENT_SECRET", "COOKIE_SECRET"), "0123456789abcdef" * 2)
+        secrets["REDIS_URL"] = "redis://127.0.0.1"
+        (self.folder / "dns-hook.sh").touch(0o755)
         pages = sorted((ROOT / "docs/operate/gateway").glob("*.md"))
         self.assertTrue(pages)
         for page in pages:
