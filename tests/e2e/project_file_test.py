@@ -14,7 +14,7 @@ import textwrap
 import unittest
 
 from gateway_test import project, self_signed
-from running import LIMIT_SECONDS, EndToEnd, Process, clean_environment, main, request, wait_until
+from running import LIMIT_SECONDS, ROOT, EndToEnd, Process, clean_environment, main, request, wait_until
 
 
 class ProjectFiles(unittest.TestCase):
@@ -386,6 +386,57 @@ class Documents(EndToEnd):
                 answer = self.shop.request(method, path, gzip.compress(b"17"), {"content-encoding": "gzip"})
                 self.assertEqual(answer.error["message"], "expected an object, got 17")
                 self.assertEqual(self.shop.request(method, path, b"x", {"content-encoding": "lzma"}).status, 415)
+
+
+class OperatorsPages(unittest.TestCase):
+    """gateway_configuration_test.py has the gateway's pages."""
+
+    def setUp(self) -> None:
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for name in ("pager.key", "legacy.token", "search-password.txt", "todo.key", "app/app.py"):
+            self.save(name, "0123456789abcdef")
+        cert, key = self_signed(str(self.folder), "own")
+        for name, file in (("our-ca/ca.crt", cert), ("our-ca/ca.key", key), ("search-ca.pem", cert)):
+            self.save(name, file.read_text())
+
+    def save(self, name: str, text: str) -> None:
+        (self.folder / name).parent.mkdir(exist_ok=True)
+        (self.folder / name).write_text(text.replace("/run/credentials/skerry.service/", ""))
+
+    def projects(self, page: pathlib.Path) -> list[str]:
+        """Saves the samples whose first line names another file, and returns the others."""
+        projects = []
+        for sample in re.findall(r"(?s)```yaml\n(.*?)```", page.read_text()):
+            if named := re.match(r"# (\S+\.yaml)\n", sample):
+                self.save(named[1], sample)
+            else:
+                projects.append(sample)
+        return projects
+
+    def assert_accepted(self, text: str, *words: str) -> None:
+        self.save("skerry.yaml", text)
+        variables = {name: "https://a.example" if name.endswith("_URL") else "0123456789abcdef"
+                     for name in re.findall(r"\$\{([A-Z_]+)}", text)}
+        done = subprocess.run([(EndToEnd.binaries / "skerry").resolve(), *words], cwd=self.folder, text=True,
+                              env=clean_environment() | variables, capture_output=True, timeout=LIMIT_SECONDS,
+                              check=False)
+        self.assertEqual(done.returncode, 0, text + done.stdout + done.stderr)
+
+    def test_the_project_files_are_valid(self) -> None:
+        samples = [(page.name, text) for page in sorted((ROOT / "docs/operate").glob("*.md"))
+                   for text in self.projects(page)]
+        self.assertGreater(len(samples), 40)
+        for page, text in samples:
+            with self.subTest(page):
+                self.assert_accepted(text, *(Check.DEPLOY if page == "kubernetes.md" else ("check",)), "skerry.yaml")
+
+    def test_the_other_files_are_valid(self) -> None:
+        self.projects(ROOT / "docs/operate/alerts.md")
+        self.assert_accepted("", "rules", "test", "tests/order_rules.yaml")
+        self.projects(ROOT / "docs/operate/observability.md")
+        self.assert_accepted("", "rules", "check", "prometheus-rules.yaml")
+        first, *_ = self.projects(ROOT / "docs/operate/dev.md")
+        self.assert_accepted(first, "check", "--overlay", "staging")
 
 
 if __name__ == "__main__":
