@@ -217,7 +217,12 @@ Search::Played Search::with_fewer_users(const Played& failing) {
   shrink_users({failing.schedule, failing.outcome.passages}, static_cast<int>(system_.blueprint().users.size()),
                failing_like(smaller));
   const bool needed_faults = !failing.schedule.faults.empty();
-  return needed_faults && fails_without_faults(seed, smaller.schedule.users) ? failing : smaller;
+  if (needed_faults && fails_without_faults(seed, smaller.schedule.users)) return failing;
+  if (smaller.schedule.faults.size() <= 1) return smaller;
+  // Some faults may only have moved the users who are gone out of the way.
+  Played smallest = smaller;
+  shrink_faults({smaller.schedule}, failing_like(smallest));
+  return smallest.schedule.faults.empty() ? smaller : smallest;
 }
 
 Result<sim::Report> Search::explain(const Schedule& schedule, const Outcome* expected) {
