@@ -161,9 +161,11 @@ class ByLag(Scaling):
         self.asleep("ward")
 
     def test_events_wait_in_their_topic_and_wake_a_group_that_has_never_committed(self) -> None:
-        self.asleep("ward")
+        # It first wakes once to look for work in its database, and that instance must not get the event.
+        self.wait_for("ward", state="sleeping", desired_reason="no requests or events for 300ms", instances=[])
         self.publish("first")
-        wait_until("it wakes", lambda: re.search("ward +scaling from 0 to 1: 1 waiting event", self.dev.output()))
+        wait_until("it wakes", lambda: re.search("ward +scaling from 0 to 1: 1 waiting event", self.dev.output()),
+                   details=self.dev.output)
         self.wait_until_handled()
         self.ctl("stop", "ward")
         for text in ("second", "third"):
