@@ -167,8 +167,7 @@ Task<int> parse_port(std::string text) {
 TEST(Mistakes, code_that_blocks_or_throws_is_wrapped) {
   EXPECT_EQ(run_without_leaks([] { return has_file("/"); }), true);
   EXPECT_EQ(run_without_leaks([] { return parse_port("8080"); }), 8080);
-  EXPECT_EQ(run_without_leaks([] { return parse_port("http"); }).error().to_string(),
-            "INVALID_ARGUMENT: port: stoi");
+  EXPECT_EQ(run_without_leaks([] { return parse_port("http"); }).error().to_string(), "INVALID_ARGUMENT: port: stoi");
 }
 
 }  // namespace
