@@ -23,13 +23,13 @@ constexpr std::chrono::milliseconds kUnblockInterval{1};
 
 // Closing the connection would end the command too, but lose a reply that is on its way. Until the command has
 // reached the server, CLIENT UNBLOCK does nothing.
-Task<> unblock(Node& node, const Connection& connection) {
-  for (std::uint32_t attempt = 1; !connection.is_idle(); ++attempt) {
+Task<> unblock(Node* node, const Connection* connection) {
+  for (std::uint32_t attempt = 1; !connection->is_idle(); ++attempt) {
     Reply reply;
-    if (!connection.id().is_null()) {
-      const Command command("CLIENT", "UNBLOCK", connection.id().text());
+    if (!connection->id().is_null()) {
+      const Command command("CLIENT", "UNBLOCK", connection->id().text());
       const Batch batch{{&command, 1}, {&reply, 1}};
-      co_await node.send(batch);
+      co_await node->send(batch);
     }
     co_await sleep(attempt * kUnblockInterval);
     if (reply.is_error()) co_return;
@@ -197,17 +197,18 @@ Task<> Dispatcher::send_dedicated(Request& request) {
   Task<> sent = exchange_on_lease(request);
   if (needs_watching) sent = race(std::move(sent), topology_->keep_current());
   if (request.batch.pops) {
-    const auto clean_up = [this, &request](bool succeeded) -> Task<> {
-      if (!succeeded) co_await put_back(request);
-    };
     // Each of put_back's steps has its own limit.
-    sent = finally(std::move(sent), clean_up, {.timeout = 3 * options().timeout});
+    sent = finally(std::move(sent),
+                   [this, &request](bool succeeded) -> Task<> {
+                     if (!succeeded) co_await put_back(request);
+                   },
+                   {.timeout = 3 * options().timeout});
   }
   co_await std::move(sent);
 }
 
 Task<> Dispatcher::put_back(Request& request) {
-  (void)co_await with_timeout(options().timeout, unblock(*request.node, request.lease->connection())).result();
+  (void)co_await with_timeout(options().timeout, unblock(request.node.get(), &request.lease->connection())).result();
   request.lease->connection().close(Error::cancelled("its caller has left"));
   for (std::size_t i = request.batch.commands.size(); i-- > 0;) {
     Reply& reply = request.batch.replies[i];
