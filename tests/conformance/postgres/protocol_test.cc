@@ -56,8 +56,8 @@ TEST_F(PostgresProtocol, structs_follow_a_column_that_changes_its_type_or_its_na
   for (int run = 0; run < 2; ++run) EXPECT_EQ(await(read()), expected);
   psql("alter table t alter v type smallint");
   for (int run = 0; run < 2; ++run) EXPECT_EQ(await(read()), expected);
-  psql("alter table t rename v to w");
-  EXPECT_TRUE(expect_error(Code::kInternal, read()).message().contains("no column \"v\""));
+  psql("alter table t rename k to w");
+  EXPECT_TRUE(expect_error(Code::kInternal, read()).message().contains("no column \"k\""));
 }
 
 TEST_F(PostgresProtocol, structs_keep_the_limit_of_rows_and_the_errors_of_conversions) {
@@ -76,7 +76,7 @@ TEST_F(PostgresProtocol, structs_keep_the_limit_of_rows_and_the_errors_of_conver
 }
 
 TEST_F(PostgresProtocol, the_rows_of_a_failed_attempt_are_forgotten) {
-  Database& db = open();
+  Database& db = open({.postgres = {.max_shared_reads = 1}});
   psql(R"(create sequence calls;
           create function flaky() returns int as $$ begin
             if nextval('calls') = 3 then raise serialization_failure; end if; return 1;
@@ -121,7 +121,7 @@ class ScriptedServer {
  private:
   void serve() {
     using namespace std::string_literals;
-    const std::array start{"R\0\0\0\x08\0\0\0\0S\0\0\0\x12"s + "DateStyle\0ISO\0"s + kReady, kDone + kReady};
+    const std::array start{"R\0\0\0\x08\0\0\0\0S\0\0\0\x12"s + "DateStyle\0ISO\0"s + kReady, kDone + kDone + kReady};
     while (const UniqueFd client{::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC)}) {
       ++connections;
       std::array<char, 4096> request{};

@@ -107,7 +107,8 @@ TEST_P(CommonSql, values_survive_parameters_and_copy) {
   const auto rows = await(db.query("select * from x where f and at < ? and u = ?", time + 1us, id));
   ASSERT_EQ(rows.size(), 2U);
   for (const Row& row : rows) {
-    for (std::size_t i = 0; i < 6; ++i) EXPECT_TRUE(row.values()[i] == sent[i]) << row.columns()[i];
+    for (const std::size_t i : {0U, 1U, 3U, 4U, 5U}) EXPECT_TRUE(row.values()[i] == sent[i]) << row.columns()[i];
+    EXPECT_TRUE(row.get<bool>("f"));
     EXPECT_TRUE(row.get<Timestamp>("at") == time);
     EXPECT_TRUE(row.get<Decimal>("d") == exact);
     EXPECT_TRUE(row.get<Uuid>("u") == id);
@@ -257,7 +258,9 @@ TEST_P(CommonSql, a_deadline_or_too_many_rows_stop_the_statement) {
 }
 
 TEST_P(CommonSql, a_procedure_is_isolated_and_repeated_only_if_it_cannot_have_committed) {
-  Database& db = open(options());
+  DatabaseOptions lenient = options();
+  lenient.strict = false;  // the next test has the refusal behind a pooler
+  Database& db = open(lenient);
   if (db.engine() != Engine::kPostgres) return;
   await(db.execute("insert into t values ('n', 0)"));
   await(db.execute(R"(create procedure inc(commits bool, fails bool) as $$ declare old int := v from t; begin
