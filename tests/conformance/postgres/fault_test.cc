@@ -272,6 +272,8 @@ TEST_F(PostgresFault, a_frozen_server_delays_callers_only_until_their_timeouts) 
       .acquire_timeout = 300ms, .connect_timeout = 200ms, .statement_timeout = 200ms, .health_check_interval = 1h};
   Database& reader = open_impatient({.url = server.url(), .postgres = impatient});
   Database& writer = open_impatient({.url = server.url(), .postgres = impatient});
+  // The first read looks at the functions, and is sent only after that answer.
+  insist([&] { return reader.query("select 1"); });
   server.process().freeze();
   expect_error(Code::kDeadlineExceeded, reader.query("select 1"));
   expect_error(Code::kUnknown, writer.execute("create table x ()"));
