@@ -86,7 +86,7 @@ void load_in_parts(Service& app) {
     }
     return next;
   };
-  const auto warm_up = [cpu](std::shared_ptr<Index> next) { return cpu.run([next] { next->nearest({}, {}); }); };
+  const auto warm_up = [cpu](const auto& next) { return cpu.run([next] { next->nearest({}, {}); }); };
   auto index = app.resource<Index>("index", load, {.warm_up = warm_up});
 
   app.background("refresh", [index]() -> Task<> {

@@ -275,14 +275,14 @@ void set_up_tenants(Service& app) {
 }
 
 Task<> cancel_order(std::string id) {
-  const telemetry::SpanContext request = telemetry::current_span();
+  const std::vector<telemetry::SpanContext> causes{telemetry::current_span()};
   {
     auto span = telemetry::Span::start("place order");
     span.set("order.id", id);
     telemetry::set_outcome(span, "cancelled", "OUT_OF_STOCK");
   }
   // Later work for the order can start a trace of its own, which links back.
-  const auto later = telemetry::Span::start("send apology", {.new_trace = true, .links = {request}});
+  const auto later = telemetry::Span::start("send apology", {.new_trace = true, .links = causes});
   co_return;
 }
 

@@ -271,6 +271,13 @@ TEST_P(CommonSql, a_procedure_is_isolated_and_repeated_only_if_it_cannot_have_co
     end $$ language plpgsql)"));
   run_all(8, [&] { return discard(db.execute("call inc(false, false)")); });
   await(db.execute("do $$ begin call inc(false, false); end $$"));
+  // From version 18 on, the settings that go before it put the call into a transaction block.
+  if (GetParam() == "transaction" &&
+      await(db.one<int>("select current_setting('server_version_num')::int")) >= 180'000) {
+    expect_error(Code::kInternal, db.execute("call inc(?, ?)", true, false));
+    EXPECT_EQ(counter(db), 9);
+    return;
+  }
   await(db.execute("call inc(?, ?)", true, false));
   EXPECT_EQ(await(db.one<std::string>("show transaction_isolation")), "read committed");
   expect_error(Code::kUnknown, db.execute("call inc(true, true)"));
