@@ -126,7 +126,7 @@ struct Postbox {
     sent += text + ";";
     co_return;
   }
-  Task<> send(Mail mail) { return say(mail.from + " to " + mail.to); }
+  Task<> send(Mail mail) { return say(std::move(mail.from) + " to " + mail.to); }
   std::string sent;
 };
 

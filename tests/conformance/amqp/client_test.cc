@@ -106,7 +106,11 @@ TEST_F(AmqpClient, pika_reads_and_writes_every_property) {
     co_await run_pika("echo");
     const std::optional<Delivery> echoed = co_await client.get(queue_);
     sent.headers.push_back({"price", 12.5});
-    EXPECT_TRUE(echoed.value().message() == sent);
+    // RabbitMQ 4 does not keep the order of the headers.
+    amqp::Message received = echoed.value().message();
+    std::ranges::sort(received.headers, {}, &amqp::Field::name);
+    std::ranges::sort(sent.headers, {}, &amqp::Field::name);
+    EXPECT_TRUE(received == sent);
     const std::optional<Delivery> none = co_await client.get(queue_);
     EXPECT_FALSE(none);
   });

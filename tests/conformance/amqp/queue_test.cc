@@ -235,8 +235,9 @@ TEST_F(WorkQueue, failing_tasks_are_retried_set_aside_and_redriven) {
       if (name == "panics") panic("a bug");
       co_await Error(name == "invalid" ? Code::kInvalidArgument : Code::kUnavailable, "no luck");
     });
-    co_await race(until_dead(jobs, 5),
-                  jobs.work(handler, {.max_attempts = 2, .backoff = kQuickRetries, .attempt_timeout = 50ms}));
+    const queue::WorkOptions impatient{
+        .max_attempts = 2, .backoff = kQuickRetries, .attempt_timeout = 50ms, .unavailable_timeout = 0ms};
+    co_await race(until_dead(jobs, 5), jobs.work(handler, impatient));
     EXPECT_EQ(sorted_seen(), (Names{"fails 1", "fails 2", "hangs 1", "hangs 2", "invalid 1", "panics 1", "panics 2"}));
     const std::vector<DeadTask> dead = co_await jobs.dead_tasks();
     seen_.clear();
@@ -269,7 +270,7 @@ TEST_F(WorkQueue, several_dead_tasks_are_redriven_or_discarded_at_once) {
     const Jobs::Handler handler = record([](std::string name) -> Task<> {
       co_await Error(name.size() == 1 ? Code::kUnavailable : Code::kInternal, "no luck");
     });
-    co_await race(until_dead(jobs, 5), jobs.work(handler, {.max_attempts = 1}));
+    co_await race(until_dead(jobs, 5), jobs.work(handler, {.max_attempts = 1, .unavailable_timeout = 0ms}));
 
     std::vector<std::string> ids;
     for (const queue::DeadTask& task : co_await jobs.dead_tasks()) {
