@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/amqp/client.h"
 
+#include <algorithm>
 #include <set>
 
 #include "tests/conformance/amqp/helpers.h"
