@@ -21,7 +21,7 @@ has_suitable_packages() { [[ $(distribution) =~ ^(debian\ 1[23]|ubuntu\ 2[4-9]\.
 packages_of() {
   local group renames=
   if [[ $(distribution) != "debian 12" ]]; then
-    renames='s/1\.81//; s/^postgresql-15/postgresql/; s/^openjdk-17/default/'
+    renames='s/1\.81//; s/^postgresql-15/postgresql/; s/^openjdk-17/default/; /^libspdlog/d'
   fi
   # Ubuntu has Chromium only as a snap, and no clang 22.
   [[ $(distribution) != ubuntu* ]] || renames+='; /^chromium/d; /clang.*-22/d'
