@@ -12,6 +12,8 @@
 #include "skerry/async/go.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
 
 namespace skerry {
 namespace {
@@ -36,13 +38,17 @@ TEST(Sleep, sleepers_wake_in_deadline_order) {
   Result<> result = run_on(1, [&]() -> Task<> {
     const auto start = Clock::now();
     co_await with_scope([&](Scope& scope) -> Task<> {
+      // Deadlines that have passed when they are set have no order, so the clock stands still until all are set.
+      const internal::SimulatedClock still{.steady = start, .system = system_now()};
+      const internal::SimulatedClock* before = internal::set_thread_clock(&still);
+      Defer restore([before] { internal::set_thread_clock(before); });
       for (int i : {4, 1, 3, 0, 2}) {
         scope.go([&, i]() -> Task<> {
           co_await sleep_until(start + 5ms + i * 3ms);
           order.push_back(i);
         });
       }
-      co_return;
+      co_await async_test::until_waiting("sleep", 5);
     });
   });
   EXPECT_TRUE(result);
