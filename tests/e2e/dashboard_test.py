@@ -12,7 +12,7 @@ import urllib.parse
 
 import chromium
 from console import QUICK_TELEMETRY, Json, ctl, export_calls
-from running import ROOT, EndToEnd, Running, main, request, suspend, wait_until
+from running import ROOT, EndToEnd, Running, main, request, resume, suspend, wait_until
 from standalone import Program, binary
 from supervision import app
 
@@ -77,7 +77,9 @@ class ManyFaults(InChromium):
     @classmethod
     def setUpClass(cls) -> None:
         flood = f"seq -f 'line %g {MARKUP}' {FLOOD_LINES}; exec sleep 600"
-        services = [app("crasher"), app("sleeper"), app("freezer", health_check=QUICK_CHECK),
+        # The faults must last for all tests, so the supervisor may not replace the processes that hang.
+        services = [app("crasher"), app("sleeper", unresponsive_timeout=0),
+                    app("freezer", health_check=QUICK_CHECK, unresponsive_timeout=0),
                     {"name": "flooder", "command": flood, "health_check": "none"},
                     {"name": "clinic", "program": "e2e-clinic"}]
         cls.start({"gateway": {"routes": [{"path_prefix": "/api", "service": "clinic"}]}, "services": services})
@@ -91,7 +93,7 @@ class ManyFaults(InChromium):
         cls.dev.request("POST", "/api/project/services/sleeper/start", {}, to="dashboard")
         frozen = cls.pid_of("freezer")
         suspend(frozen)
-        cls.addClassCleanup(os.kill, frozen, signal.SIGCONT)
+        cls.addClassCleanup(resume, frozen)
         for path in "/api/events/", "/api/sagas/":
             wait_until(path, lambda path=path: cls.dev.request("POST", path + quoted(MARKUP)).status == 202)
         alert = {"labels": {"alertname": "DiskFull"},

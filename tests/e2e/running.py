@@ -30,7 +30,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests/support"))
 import processes  # noqa: E402
 from processes import (BETWEEN_LOOKS_SECONDS, LIMIT_SECONDS, Process, clean_environment,  # noqa: E402, F401
-                       free_address, free_ports, is_alive, process_status, process_table, suspend)
+                       free_address, free_ports, is_alive, process_status, process_table, resume, suspend)
 
 # The exit code that ctest takes for a test that was skipped.
 SKIPPED = 77

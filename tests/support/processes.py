@@ -148,6 +148,12 @@ def suspend(pid: int) -> None:
         wait_until(f"process {pid} stands still", stands_still, interval=0.002)
 
 
+def resume(pid: int) -> None:
+    """Sends SIGCONT, unless the process is gone: a supervisor ends one that has stood still for long."""
+    with contextlib.suppress(ProcessLookupError):
+        os.kill(pid, signal.SIGCONT)
+
+
 class Process(subprocess.Popen[bytes]):
     """A program whose output is captured in memory, or appended to `log`. It never blocks on a full pipe.
 
