@@ -327,6 +327,25 @@ TEST_F(QueryOnPostgres, a_transaction_that_has_streamed_is_not_retried) {
   });
 }
 
+TEST_F(QueryOnPostgres, a_shared_read_that_runs_again_counts_as_a_retry) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute("create sequence calls");
+    co_await db.execute(R"(create function flaky() returns int as $$ begin
+        if nextval('calls') = 1 then raise serialization_failure; end if; return 1;
+      end $$ language plpgsql)");
+    const std::uint64_t before = db.stats().retries;
+    co_await expect_equal(db.exactly_one<int>("select flaky()"), 1);
+    EXPECT_EQ(db.stats().retries, before + 1);
+  });
+}
+
+TEST_F(QueryOnPostgres, a_procedure_that_needs_no_settings_commits_without_a_session_of_its_own) {
+  options_.schema.clear();
+  options_.postgres.isolation = Isolation::kReadCommitted;
+  options_.postgres.session_state = false;
+  with_database([](Database& db) -> Task<> { co_await db.execute("do $$ begin commit; end $$"); });
+}
+
 TEST_F(QueryOnPostgres, a_stream_fetches_large_rows_one_at_a_time) {
   with_database([](Database& db) {
     return db.transaction([](Transaction& tx) -> Task<> {

@@ -345,11 +345,17 @@ class SeparateProcesses(Standalone):
         self.assertLess(running.request(gateway.url, "POST", "/orders", "other").status, 300)
 
     def test_dead_letters_are_settled_in_less_memory_than_they_fill(self) -> None:
+        self.settle_large_letters("none")
+
+    def test_compressed_dead_letters_are_not_all_unpacked_at_once(self) -> None:
+        self.settle_large_letters("lz4")
+
+    def settle_large_letters(self, compression: str) -> None:
         count, size = 250, 900_000
         address = self.server("kafka").url.removeprefix("http://")
         death = {"reason": "failed", "error": "", "attempts": 1, "topic": "big", "partition": 0, "offset": 0,
                  "timestamp": "2026-01-01T00:00:00Z", "group": "g", "died_at": "2026-01-01T00:00:00Z"}
-        kcat = ["kcat", "-P", "-b", address, "-p", "0", "-K", ":"]
+        kcat = ["kcat", "-P", "-b", address, "-p", "0", "-K", ":", "-z", compression]
         subprocess.run([*kcat, "-t", "big"], input=b"k:first\n", check=True)
         subprocess.run([*kcat, "-t", "big.g.dlq", *(f"-Hdlq_{name}={value}" for name, value in death.items())],
                        input=b"".join(b"%d:%s\n" % (key, b"x" * size) for key in range(count)), check=True)

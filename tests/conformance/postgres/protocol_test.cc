@@ -76,7 +76,7 @@ TEST_F(PostgresProtocol, structs_keep_the_limit_of_rows_and_the_errors_of_conver
 }
 
 TEST_F(PostgresProtocol, the_rows_of_a_failed_attempt_are_forgotten) {
-  Database& db = open({.postgres = {.max_shared_reads = 1}});
+  Database& db = open();
   psql(R"(create sequence calls;
           create function flaky() returns int as $$ begin
             if nextval('calls') = 3 then raise serialization_failure; end if; return 1;

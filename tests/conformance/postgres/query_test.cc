@@ -293,6 +293,16 @@ TEST_P(CommonSql, a_strict_database_refuses_a_procedure_that_would_lose_its_sett
   EXPECT_EQ(counter(db), GetParam() == "transaction" ? 0 : 2);
 }
 
+TEST_P(CommonSql, a_procedure_that_needs_no_settings_may_commit) {
+  DatabaseOptions plain = options();
+  plain.schema.clear();
+  plain.postgres.isolation = Isolation::kReadCommitted;
+  Database& db = open(plain);
+  if (db.engine() != Engine::kPostgres) return;
+  await(db.execute("do $$ begin insert into t values ('n', 1); commit; update t set v = 2; end $$"));
+  EXPECT_EQ(counter(db), 2);
+}
+
 TEST_P(CommonSql, an_argument_takes_the_type_of_its_column) {
   Database& db = open(options());
   await(db.execute("insert into t values (?, ?), (?, ?)", 7, 1500ms, true, true));
