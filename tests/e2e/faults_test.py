@@ -61,7 +61,7 @@ class Kill(running.EndToEnd):
             self.assert_error(self.order(items=[(sku, 1)]), 504, "DEADLINE_EXCEEDED")
         finally:
             for pid in pids:
-                os.kill(pid, signal.SIGCONT)
+                running.resume(pid)
         wait_until("what was asked for late is given back", lambda: self.stock(sku) == before)
         wait_until("orders go on", lambda: self.order(items=[(sku, 1)]).status == 201)
 

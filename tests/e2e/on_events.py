@@ -7,10 +7,8 @@
 """
 
 import contextlib
-import os
 import pathlib
 import re
-import signal
 import subprocess
 import tempfile
 
@@ -98,4 +96,4 @@ def stopped(pids):
         yield
     finally:
         for pid in pids:
-            os.kill(pid, signal.SIGCONT)
+            running.resume(pid)

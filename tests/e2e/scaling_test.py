@@ -3,15 +3,13 @@
 
 import collections
 import concurrent.futures
-import os
 import re
 import resource
-import signal
 import socket
 import time
 import urllib.parse
 
-from running import LIMIT_SECONDS, Answer, is_alive, main, request, suspend, wait_until
+from running import LIMIT_SECONDS, Answer, is_alive, main, request, resume, suspend, wait_until
 from supervision import Supervised, app
 
 QUICK = {"idle_timeout": "300ms", "window": "1s"}
@@ -129,7 +127,7 @@ class ByRequests(Scaling):
         self.assert_refused(self.dev.request("GET", "/slow/a"), "START_TIMEOUT")
         (instance,) = self.service("slow")["instances"]
         suspend(instance["pid"])
-        self.addCleanup(lambda: is_alive(instance["pid"]) and os.kill(instance["pid"], signal.SIGCONT))
+        self.addCleanup(resume, instance["pid"])
         hang.unlink()
         wait_until("an answer", lambda: self.dev.request("GET", "/slow/a").status == 200)
         self.assertIn("still not ready; replacing it", self.dev.output())

@@ -178,7 +178,7 @@ class Slots(Project):
         first, second = self.service("shard")["instances"]
         url = "http://" + first["registration"]["address"]
         running.suspend(second["pid"])
-        self.addCleanup(os.kill, second["pid"], signal.SIGCONT)
+        self.addCleanup(running.resume, second["pid"])
         self.assertEqual(running.request(url, "GET", "/shard/count/some").json, {"0": counts["0"]})
         self.dev.process.wait_for("a result is partial.*slot 1 of shard")
         self.assertIn(running.request(url, "GET", "/shard/count/all").status, (503, 504))
