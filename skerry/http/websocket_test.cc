@@ -44,6 +44,13 @@ INSTANTIATE_TEST_SUITE_P(Compression, WebSocketMessages,
                          ::testing::Values(WebSocketCompression::kOff, WebSocketCompression::kEachMessage,
                                            WebSocketCompression::kAcrossMessages));
 
+/// Like run_served, in simulated time: a pause of the process cannot make a short timeout expire.
+void simulate_keepalive(Handler handler, ServedBody body) {
+  sim::Simulation simulation({.network = {.max_delay = 0ms}});
+  const Result<> outcome = simulation.run([&] { return serve_during(std::move(handler), {}, std::move(body)); });
+  EXPECT_TRUE(outcome) << outcome.error().to_string();
+}
+
 TEST_P(WebSocketMessages, round_trip_unchanged) {
   const WebSocketLimits limits{.compression = GetParam()};
   run_served(websocket(echo, {.limits = limits}), [&](Served served) -> Task<> {
@@ -222,7 +229,7 @@ TEST(WebSocket, non_reading_handler_ends_on_client_disconnect) {
         co_await Event().wait();
       },
       {.limits = {.keepalive_interval = 5ms}, .handler_grace = 5ms});
-  run_served(handler, [&](Served served) -> Task<> {
+  simulate_keepalive(handler, [&](Served served) -> Task<> {
     {
       // Send several messages, so that EOF is queued behind unread data.
       const std::unique_ptr<RawConnection> raw = co_await open_websocket(served.address);
@@ -264,7 +271,7 @@ TEST(WebSocket, stalled_receiver_applies_backpressure) {
 }
 
 TEST(WebSocket, detects_dead_peer) {
-  run_served(websocket(echo, {.limits = {.keepalive_interval = 20ms}}), [](Served served) -> Task<> {
+  simulate_keepalive(websocket(echo, {.limits = {.keepalive_interval = 20ms}}), [](Served served) -> Task<> {
     WebSocket alive = co_await WebSocket::connect(ws(served));
     const std::unique_ptr<RawConnection> gone = co_await open_websocket(served.address);
     const std::string rest = co_await gone->receive_to_end();

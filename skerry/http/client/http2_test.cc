@@ -4,6 +4,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/testing/socket.h"
+#include "skerry/sim/simulation.h"
 #include "skerry/testing/eventually.h"
 
 namespace skerry::http {
@@ -36,6 +37,13 @@ Task<> send_into(Client* client, Request request, Outcome* outcome) {
 void answer(RawHttp2& server, std::int32_t id, int status = 200) {
   const Result<> sent = server.session.respond(*server.seen(id).stream, {.status = status}, "ok", {}, std::nullopt);
   EXPECT_TRUE(sent);
+}
+
+/// Like run_limited, in simulated time: a pause of the process cannot make a short timeout expire.
+void simulate_http2_peer(const std::function<Task<>()>& body) {
+  sim::Simulation simulation({.network = {.max_delay = 0ms}});
+  const Result<> outcome = simulation.run([&] { return with_timeout(testing::kTestLimit, body()); });
+  EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
 TEST(ClientHttp2, retries_refused_stream) {
@@ -178,7 +186,7 @@ TEST(ClientHttp2, a_slow_window_is_honoured) {
 }
 
 TEST(ClientHttp2, a_cancelled_request_resets_its_stream_and_keeps_the_connection) {
-  run_limited([]() -> Task<> {
+  simulate_http2_peer([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client({.protocol = Protocol::kHttp2});
     Outcome outcome;
@@ -235,7 +243,7 @@ TEST(ClientHttp2, opens_more_connections_at_stream_limit) {
 }
 
 TEST(ClientHttp2, pings_then_disconnects_silent_server) {
-  run_limited([]() -> Task<> {
+  simulate_http2_peer([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client({.protocol = Protocol::kHttp2, .keepalive_interval = 10ms, .keepalive_timeout = 20ms});
     Outcome outcome;

@@ -11,6 +11,7 @@
 #include "skerry/http/internal/content_coding.h"
 #include "skerry/http/middleware.h"
 #include "skerry/http/testing/attack.h"
+#include "skerry/sim/simulation.h"
 
 namespace skerry::http {
 namespace {
@@ -48,24 +49,31 @@ std::vector<Excess> excesses() {
   };
 }
 
+/// Like run_attacked, in simulated time: a pause of the process cannot make a short timeout expire.
+void simulate_excess(Handler handler, Attack body, const ServerOptions& options) {
+  sim::Simulation simulation({.network = {.max_delay = 0ms}});
+  const Result<> outcome = simulation.run([&] { return serve_attacked(std::move(handler), options, std::move(body)); });
+  EXPECT_TRUE(outcome) << outcome.error().to_string();
+}
+
 TEST(AttackLimits, oversized_or_slow_requests_are_rejected_and_counted_by_limit) {
-  run_attacked(count_body,
-               [](Attacked server) -> Task<> {
-                 for (const Excess& excess : excesses()) {
-                   const std::map<std::string, double> before = server.limits();
-                   auto connection = co_await RawConnection::open(server.address);
-                   co_await connection->send(excess.bytes);
-                   const auto answer = co_await connection->response();
-                   EXPECT_EQ(answer.head.status, excess.status) << excess.limit;
-                   EXPECT_FALSE(answer.keep_alive) << excess.limit;
-                   const std::string rest = co_await connection->receive_to_end();
-                   EXPECT_EQ(rest, "") << excess.limit;
-                   std::map<std::string, double> expected = before;
-                   expected[excess.limit] += 1;
-                   EXPECT_EQ(server.limits(), expected) << excess.limit;
-                 }
-               },
-               {.header_timeout = 50ms, .body_timeout = 50ms});
+  simulate_excess(count_body,
+                  [](Attacked server) -> Task<> {
+                    for (const Excess& excess : excesses()) {
+                      const std::map<std::string, double> before = server.limits();
+                      auto connection = co_await RawConnection::open(server.address);
+                      co_await connection->send(excess.bytes);
+                      const auto answer = co_await connection->response();
+                      EXPECT_EQ(answer.head.status, excess.status) << excess.limit;
+                      EXPECT_FALSE(answer.keep_alive) << excess.limit;
+                      const std::string rest = co_await connection->receive_to_end();
+                      EXPECT_EQ(rest, "") << excess.limit;
+                      std::map<std::string, double> expected = before;
+                      expected[excess.limit] += 1;
+                      EXPECT_EQ(server.limits(), expected) << excess.limit;
+                    }
+                  },
+                  {.header_timeout = 50ms, .body_timeout = 50ms});
 }
 
 Task<> send_now_and_then(RawConnection* connection, std::string bytes) {
@@ -99,19 +107,19 @@ TEST(AttackLimits, trickled_body_times_out_on_both_protocols) {
 }
 
 TEST(AttackLimits, excess_and_idle_connections_are_closed_and_counted) {
-  run_attacked(count_body,
-               [](Attacked server) -> Task<> {
-                 auto idle = co_await RawConnection::open(server.address);
-                 co_await idle->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
-                 const auto answer = co_await idle->response();
-                 EXPECT_TRUE(answer.keep_alive);
-                 auto refused = co_await RawConnection::open(server.address);
-                 (void)co_await refused->receive_to_end();
-                 (void)co_await idle->receive_to_end();
-                 const std::map<std::string, double> expected{{"idle_timeout", 1}, {"max_connections", 1}};
-                 EXPECT_EQ(server.limits(), expected);
-               },
-               {.max_connections = 1, .idle_timeout = 50ms});
+  simulate_excess(count_body,
+                  [](Attacked server) -> Task<> {
+                    auto idle = co_await RawConnection::open(server.address);
+                    co_await idle->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
+                    const auto answer = co_await idle->response();
+                    EXPECT_TRUE(answer.keep_alive);
+                    auto refused = co_await RawConnection::open(server.address);
+                    (void)co_await refused->receive_to_end();
+                    (void)co_await idle->receive_to_end();
+                    const std::map<std::string, double> expected{{"idle_timeout", 1}, {"max_connections", 1}};
+                    EXPECT_EQ(server.limits(), expected);
+                  },
+                  {.max_connections = 1, .idle_timeout = 50ms});
 }
 
 TEST(AttackLimits, connections_up_to_the_limit_leave_descriptors_for_others) {
