@@ -10,6 +10,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/etcd/errors.h"
 #include "skerry/etcd/testing/fake_server.h"
+#include "skerry/sim/simulation.h"
 #include "skerry/testing/eventually.h"
 
 namespace skerry {
@@ -32,6 +33,12 @@ struct SessionFixture {
   auto run(F body) {
     Runtime runtime({.workers = 1});
     return runtime.run([&] { return with_timeout(20s, body()); });
+  }
+  /// In simulated time, in which a pause of the process cannot cost a short lease.
+  template <class F>
+  auto simulate(F body) {
+    sim::Simulation simulation;
+    return simulation.run([&] { return with_timeout(20s, body()); });
   }
 };
 
@@ -119,7 +126,7 @@ TEST(EtcdSession, ends_when_registry_outage_exceeds_ttl) {
 
 TEST(EtcdSession, survives_short_registry_outage) {
   SessionFixture fixture;
-  const Result<> ended = fixture.run([&]() -> Task<> {
+  const Result<> ended = fixture.simulate([&]() -> Task<> {
     co_await etcd::with_session(fixture.client, {.ttl = 1s}, [&](Session&) -> Task<> {
       fixture.member->set_down(true);
       co_await sleep(600ms);
@@ -134,7 +141,7 @@ TEST(EtcdSession, survives_short_registry_outage) {
 
 TEST(EtcdSession, is_revoked_when_the_caller_is_cancelled) {
   SessionFixture fixture;
-  const Result<> ended = fixture.run([&]() -> Task<> {
+  const Result<> ended = fixture.simulate([&]() -> Task<> {
     const Result<> inner = co_await with_timeout(30ms, etcd::with_session(fixture.client, {.ttl = 60s},
                                                                           [&](Session& session) -> Task<> {
                                                                             co_await fixture.client->put(
