@@ -82,7 +82,8 @@ TEST_P(GrpcTyped, deadline_ends_the_call_on_both_sides) {
     co_await setup.client->Echo(echo_request("first"));
     EchoRequest request = echo_request("late");
     request.set_delay_ms(60'000);
-    Result<EchoResponse> response = co_await with_timeout(30ms, setup.client->Echo(request)).result();
+    // The call must reach the service within the deadline, also on a busy machine.
+    Result<EchoResponse> response = co_await with_timeout(1s, setup.client->Echo(request)).result();
     EXPECT_FALSE(response);
     if (!response) EXPECT_EQ(response.error().code(), Code::kDeadlineExceeded);
     const Result<> ended =

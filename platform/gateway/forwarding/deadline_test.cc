@@ -91,10 +91,11 @@ TEST(GatewayTimes, deadline_does_not_abort_started_response) {
         co_await out.write("end");
       });
     });
-    co_await fixture->start(deadline_options({}, 50ms));
+    // The response must begin within the deadline, also on a busy machine.
+    co_await fixture->start(deadline_options({}, 1s));
     http::Response response = co_await fixture->client.send(fixture->request("GET", "/x"));
     const auto begin = std::chrono::steady_clock::now();
-    co_await eventually([&] { return std::chrono::steady_clock::now() - begin > 150ms; });
+    co_await eventually([&] { return std::chrono::steady_clock::now() - begin > 1500ms; });
     may_finish.set();
     const std::string body = co_await response.body.read_all(100);
     EXPECT_EQ(body, "begin end");

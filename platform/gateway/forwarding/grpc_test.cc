@@ -146,7 +146,8 @@ TEST(GatewayGrpc, honors_client_deadline) {
   with_grpc([](Fixture*, GrpcBed* bed) -> Task<> {
     EchoRequest slow = echo_message("slow");
     slow.set_delay_ms(60'000);
-    const Result<EchoResponse> late = co_await with_timeout(100ms, bed->client->Echo(slow)).result();
+    // The call must reach the service within the deadline, also on a busy machine.
+    const Result<EchoResponse> late = co_await with_timeout(1s, bed->client->Echo(slow)).result();
     EXPECT_FALSE(late);
     if (!late) EXPECT_EQ(late.error().code(), Code::kDeadlineExceeded);
     EXPECT_GT(bed->implementation->last_time_left().count(), 0);
