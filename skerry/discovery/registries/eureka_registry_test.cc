@@ -7,6 +7,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/discovery/directory.h"
+#include "skerry/discovery/internal/settings.h"
 #include "skerry/discovery/registries/eureka_format.h"
 #include "skerry/http/server.h"
 #include "skerry/sim/simulation.h"
@@ -174,6 +175,42 @@ TEST_F(OnEureka, a_drained_instance_gets_no_calls_when_the_server_comes_back_emp
     co_await expect_after(1s, "a");
     all_ = applications("");
     co_await expect_after(10s, "a");
+  }));
+}
+
+TEST_F(OnEureka, a_drain_or_its_end_during_a_registration_takes_effect) {
+  const Instance instance{.id = "x", .service = "web", .address = "test:80"};
+  const std::shared_ptr<Registry> registry = *open_registry("eureka://test:2");
+  std::map<std::string, std::string> entries;
+  std::string overrides;
+  std::function<Task<>()> meanwhile;
+  const auto answer = [&](http::Request request) -> Task<http::Response> {
+    const std::string path(request.path());
+    if (request.method == "GET") {
+      if (!entries.contains(path)) co_return http::text("", 404);
+      co_return http::json(entries.at(path));
+    }
+    if (request.method == "POST") {
+      const std::string body = co_await request.body.read_all(100'000);
+      if (path == "/eureka/apps/WEB") co_await meanwhile();
+      entries["/eureka" + parse_eureka_entry(body).value().path] = body;
+    } else if (path == "/eureka/apps/WEB/web%3Ax/status") {
+      overrides += request.target.substr(path.size());
+    } else if (request.method == "DELETE") {
+      entries.erase(path);
+    }
+    co_return http::text("");
+  };
+  EXPECT_TRUE(run([&]() -> Task<> {
+    http::Server server(answer);
+    co_await server.listen(simulation_.test_host().address(2));
+    meanwhile = [&] { return registry->drain(name_of(instance), "repair"); };
+    co_await registry->add(instance);
+    EXPECT_EQ(std::exchange(overrides, ""), "?value=OUT_OF_SERVICE");
+    meanwhile = [&] { return registry->undrain(name_of(instance)); };
+    co_await registry->add(instance);
+    EXPECT_EQ(overrides, "?value=UP");
+    co_await server.stop(0s);
   }));
 }
 
