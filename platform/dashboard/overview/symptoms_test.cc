@@ -74,6 +74,22 @@ TEST(Symptoms, tells_services_instances_databases_and_outside_apis_apart) {
             "database/db.test:5432: the database postgres of web at db.test:5432");
 }
 
+TEST(Symptoms, a_grpc_service_that_has_never_answered_is_no_outside_api) {
+  const auto origin = [](std::string address, std::string error) {
+    const SymptomCause call{.kind = BlamedKind::kPeer,
+                            .service = "web",
+                            .peer = "shop.PaymentService",
+                            .address = std::move(address),
+                            .error = std::move(error)};
+    const OverviewFacts facts = facts_of({failing("gateway", "GET /", 0, call)});
+    return facts.evidence.at(facts.problems.at(0).id).origin.id;
+  };
+  EXPECT_EQ(origin("", "UNAVAILABLE: there is no endpoint for payment"), "service/payment");
+  EXPECT_EQ(origin("", "UNAVAILABLE: there is no endpoint for payment.test"), "external/shop.PaymentService");
+  EXPECT_EQ(origin("", "INTERNAL: cannot book the payment"), "external/shop.PaymentService");
+  EXPECT_EQ(origin("bank.test:443", "UNAVAILABLE: there is no endpoint for payment"), "external/shop.PaymentService");
+}
+
 TEST(Symptoms, a_connection_that_fails_without_a_span_leaves_a_doubt) {
   const auto doubt = [](std::string error) {
     const OverviewFacts facts = facts_of(
