@@ -3,10 +3,12 @@
 
 #include <elf.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <fstream>
 
 #include "platform/backup/cut.h"
+#include "platform/release/stored_folder.h"
 #include "skerry/base/ids.h"
 
 namespace skerry::platform::release {
@@ -159,6 +161,52 @@ TEST_F(StoredReleases, a_damaged_or_newer_ledger_is_an_error) {
     ASSERT_FALSE(ledgers) << text;
     EXPECT_TRUE(ledgers.error().message().contains("releases.json"));
   }
+}
+
+// Releases 2 and 3 have the same file.
+class StoredFolders : public StoredReleases {
+ protected:
+  StoredFolders() {
+    std::filesystem::create_directory(data_ / "build");
+    std::ofstream(data_ / "build/rates") << "7";
+    for (const std::uint32_t number : {2U, 3U}) {
+      Release release{.number = number, .file = "files.json", .is_folder = true};
+      const StagedFolder staged = stage_folder(data_ / "build", data_, "todo").value();
+      EXPECT_TRUE(store_program(data_, "todo", data_ / staged.name, release));
+    }
+  }
+  ~StoredFolders() override {
+    for (const std::uint32_t number : {2U, 3U}) EXPECT_TRUE(remove_unpacked_folder(home_, number));
+  }
+
+  static void edit(const std::filesystem::path& file) {
+    std::filesystem::permissions(file, std::filesystem::perms::owner_all);
+    std::ofstream(file) << "19";
+  }
+
+  const std::filesystem::path home_ = home_of(data_, "todo");
+};
+
+TEST_F(StoredFolders, what_root_edits_in_one_release_changes_no_other) {
+  if (::geteuid() != 0) GTEST_SKIP() << "only root can write to a read-only file";
+  edit(unpacked_folder(home_, 3) / "rates");
+  EXPECT_EQ(find_written_file(home_, 2), "");
+  EXPECT_EQ(intact_objects(home_).size(), 1U);
+}
+
+TEST_F(StoredFolders, a_release_whose_file_has_changed_is_refused) {
+  EXPECT_TRUE(unpack_folder(home_, 2));
+  edit(unpacked_folder(home_, 2) / "rates");
+  const Result<> unpacked = unpack_folder(home_, 2);
+  ASSERT_FALSE(unpacked);
+  EXPECT_TRUE(unpacked.error().message().contains("rates has changed")) << unpacked.error().message();
+}
+
+TEST_F(StoredFolders, a_stored_file_that_has_changed_is_not_unpacked) {
+  ASSERT_TRUE(remove_unpacked_folder(home_, 2));
+  edit(home_ / "objects" / intact_objects(home_).at(0));
+  EXPECT_FALSE(unpack_folder(home_, 2));
+  EXPECT_FALSE(std::filesystem::exists(unpacked_folder(home_, 2)));
 }
 
 }  // namespace
