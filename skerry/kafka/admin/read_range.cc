@@ -3,7 +3,9 @@
 
 #include <librdkafka/rdkafka.h>
 
+#include <algorithm>
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "skerry/kafka/librdkafka/errors.h"
@@ -12,12 +14,21 @@
 namespace skerry::kafka::internal {
 namespace {
 
-Settings reader_settings(const AdminOptions& options) {
+// librdkafka unpacks a whole response at once, so a fetch asks for a fraction of the bytes that the caller has room
+// for. A broker sends the first batch whatever its size.
+constexpr std::size_t kExpectedMaxCompressionRatio = 1'024;
+constexpr std::size_t kMinRangeFetchBytes = std::size_t{16} << 10;
+constexpr std::size_t kMaxRangeFetchBytes = std::size_t{1} << 20;
+
+Settings reader_settings(const AdminOptions& options, const ReadLimits& limits) {
   Settings settings(options.connection);
   settings.fix("enable.auto.commit", "false");
   settings.fix("enable.partition.eof", "true");
   settings.fix("auto.offset.reset", "error");
   settings.set("fetch.wait.max.ms", "100");
+  const std::size_t fetch_bytes =
+      std::clamp(limits.max_bytes / kExpectedMaxCompressionRatio, kMinRangeFetchBytes, kMaxRangeFetchBytes);
+  settings.set("fetch.message.max.bytes", std::to_string(fetch_bytes));
   return settings;
 }
 
@@ -63,7 +74,7 @@ class Reading {
 
 Result<std::vector<Record>> read_range(const AdminOptions& options, const TopicPartition& partition, std::int64_t from,
                                        std::int64_t to, const ReadLimits& limits, std::shared_ptr<Instance>& reader) {
-  auto instance = Instance::make(Instance::Kind::kConsumer, reader_settings(options), RD_KAFKA_EVENT_FETCH,
+  auto instance = Instance::make(Instance::Kind::kConsumer, reader_settings(options, limits), RD_KAFKA_EVENT_FETCH,
                                  std::make_shared<Doorbell>(), std::make_shared<ConnectionWatch>());
   if (!instance) return fail(std::move(instance));
   reader = *std::move(instance);
