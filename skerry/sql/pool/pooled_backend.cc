@@ -38,6 +38,11 @@ PooledBackend::PooledBackend(std::shared_ptr<Connector> connector)
 
 PooledBackend::~PooledBackend() { pool_->close(); }
 
+void PooledBackend::count_retry() {
+  retries_.fetch_add(1, std::memory_order_relaxed);
+  retries_metric_.increment();
+}
+
 Task<> PooledBackend::run_attempts(TransactionOptions options, std::move_only_function<Task<>(PooledTurn&)> attempt) {
   Backoff backoff(kRetryBackoff);
   std::optional<SessionPool::Lease> lease;
@@ -55,8 +60,7 @@ Task<> PooledBackend::run_attempts(TransactionOptions options, std::move_only_fu
     if (reason == RetryReason::kReadOnlyServer || reason == RetryReason::kLostConnection) ++reconnects;
     if (reason == RetryReason::kNone || attempts >= options.attempts || reconnects > kMaxReconnects)
       co_await done.error();
-    retries_.fetch_add(1, std::memory_order_relaxed);
-    retries_metric_.increment();
+    count_retry();
     // This session will prepare its statements again, whereas the next one may be stale too.
     if (reason == RetryReason::kStaleStatement && (**lease).reusable()) continue;
     lease.reset();

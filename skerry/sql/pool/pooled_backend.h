@@ -29,6 +29,7 @@ class PooledBackend : public Backend {
  protected:
   virtual std::unique_ptr<PooledTurn> start_turn(PooledSession& session, const DatabaseOptions& database,
                                                  const TransactionOptions& options) = 0;
+  void count_retry();
 
   const std::shared_ptr<SessionPool> pool_;
 

@@ -19,8 +19,11 @@ class PostgresBackend final : public PooledBackend {
   }
 
   Task<std::vector<Row>> fetch(Call call, RowCheck check) override {
-    const auto alone = [this, check](Call single) { return PooledBackend::fetch(std::move(single), check); };
-    return shared_reads_ ? shared_reads_->fetch(std::move(call), alone) : alone(std::move(call));
+    const auto alone = [this, check](Call single, bool is_retry) {
+      if (is_retry) count_retry();
+      return PooledBackend::fetch(std::move(single), check);
+    };
+    return shared_reads_ ? shared_reads_->fetch(std::move(call), alone) : alone(std::move(call), false);
   }
 
   Task<> connect() {

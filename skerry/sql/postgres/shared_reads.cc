@@ -72,6 +72,7 @@ struct SharedReads::Read final : RowTaker {
   std::optional<Error> failure;
   std::exception_ptr panic;
   bool must_go_alone = false;
+  bool has_run = false;
   bool is_abandoned = false;
   bool is_too_large = false;
   // Until its turn on the connection. The convoy holds the place of its first read.
@@ -172,7 +173,7 @@ void SharedReads::end_boarding(const Convoy& convoy) {
 
 Task<std::vector<Row>> SharedReads::fetch(Call call, Fetch alone) {
   std::shared_ptr<KnownStatement> statement = shareable(call);
-  if (statement == nullptr) co_return co_await alone(std::move(call));
+  if (statement == nullptr) co_return co_await alone(std::move(call), false);
   co_await skerry::internal::EndIfCancelled();
   const std::shared_ptr<Convoy> convoy = statement->is_quick() && may_cancel_ ? boarding_convoy() : start_convoy();
   convoy->expected_work += statement->work.load();
@@ -180,7 +181,7 @@ Task<std::vector<Row>> SharedReads::fetch(Call call, Fetch alone) {
   co_await wait_for_answer(convoy.get(), &read);
   if (read.panic) std::rethrow_exception(read.panic);
   if (read.failure) co_return *read.failure;
-  if (read.must_go_alone) co_return co_await alone(std::move(read.call));
+  if (read.must_go_alone) co_return co_await alone(std::move(read.call), read.has_run);
   co_return std::move(read.result.rows);
 }
 
@@ -332,6 +333,7 @@ Task<> SharedReads::travel(Convoy* convoy) {
   convoy->running = *next;
   const auto answer = [&](const std::optional<Error>& failure) {
     Read& read = **next++;
+    read.has_run = true;
     convoy->running = next != sent.end() ? *next : nullptr;
     if (convoy->running != nullptr) convoy->running->place.reset();
     const auto now = steady_now();

@@ -37,7 +37,7 @@ class Session;
 
 class SharedReads : public std::enable_shared_from_this<SharedReads> {
  public:
-  using Fetch = std::function<Task<std::vector<Row>>(Call)>;
+  using Fetch = std::function<Task<std::vector<Row>>(Call, bool is_retry)>;
 
   SharedReads(std::shared_ptr<SessionPool> pool, std::size_t max_reads);
 
