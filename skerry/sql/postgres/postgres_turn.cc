@@ -73,6 +73,11 @@ ColumnSort sort_of_type(unsigned oid) {
 
 bool needs_own_transactions(const Error& error) { return error.detail("sqlstate") == "2D000"; }
 
+// No default of a server is weaker than read committed.
+bool needs_settings(const DatabaseOptions& database, const TransactionOptions& options) {
+  return !database.schema.empty() || options.isolation != Isolation::kReadCommitted;
+}
+
 }  // namespace
 
 Error PostgresTurn::record_failure(Error error) {
@@ -168,9 +173,8 @@ Task<> PostgresTurn::run_single(const Call* call, RowCheck check, Answer* result
   if (session_.in_transaction())
     co_await record_failure(
         Error::unavailable("the connection to PostgreSQL failed before a procedure could commit; try again"));
-  const bool has_settings = !database_.schema.empty() || options_.isolation != Isolation::kReadCommitted;
   // A setting for the whole session would reach the pooler's other clients.
-  if (!session_.keeps_state() && has_settings &&
+  if (!session_.keeps_state() && needs_settings(database_, options_) &&
       (database_.strict || !std::exchange(session_.statement(call->sql).has_warned, true))) {
     co_await report_hazard(database_.strict,
                            "behind a pooler, a procedure loses the service's schema and isolation level when it "
@@ -193,7 +197,8 @@ Task<> PostgresTurn::run_committing_program(const Call* call, StatementResult* r
   if (has_setting) {
     co_await session_.run_simple(fmt::format("set default_transaction_isolation = '{}'", level),
                                  *options_.statement_timeout);
-  } else {
+  } else if (needs_settings(database_, options_)) {
+    // From version 18 on, these put the call into a transaction block, where it cannot commit.
     session_.add(fmt::format("set transaction_isolation = '{}'", level));
     if (!database_.schema.empty()) session_.add_local_settings();
   }
