@@ -33,9 +33,18 @@ Task<> EurekaRegistry::watch(RegistryWatch watcher) {
 
 // Eureka forgets an override when its instance leaves, but a drain has to last.
 Task<std::int64_t> EurekaRegistry::enter(Instance instance, bool is_persistent) {
-  const auto drain = co_await client_.read(eureka_setting_path(setting_key(Setting::kDrain, name_of(instance))));
+  const InstanceName name = name_of(instance);
+  const std::string path = eureka_setting_path(setting_key(Setting::kDrain, name));
+  std::optional<EurekaEntry> drain = co_await client_.read(path);
   instance.status = {.persistent = is_persistent, .drained = drain.has_value()};
-  co_return co_await client_.write(std::move(instance));
+  const std::int64_t changed_ms = co_await client_.write(std::move(instance));
+  // Whoever has changed the setting meanwhile may have looked at the entry before it was written.
+  for (;;) {
+    const bool was_drained = drain.has_value();
+    drain = co_await client_.read(path);
+    if (drain.has_value() == was_drained) co_return changed_ms;
+    co_await override_status(name, !was_drained);
+  }
 }
 
 Task<bool> EurekaRegistry::renew(Live<Instance>::Snapshot instance, Registration& registration) {
