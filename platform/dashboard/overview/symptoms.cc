@@ -20,6 +20,8 @@ constexpr std::size_t kMinInstanceTraces = 5;
 constexpr std::size_t kMinSureTraces = 3;
 /// Fewer slow requests to a service that scales to zero may only have woken it.
 constexpr std::size_t kMinSlowAtSleeper = 10;
+/// How a client's error ends for a service without instances, before the service's name.
+constexpr std::string_view kNoEndpoint = "there is no endpoint for ";
 
 template <class Named>
 std::string full_name_of(const Named& named) {
@@ -91,7 +93,10 @@ class Roster {
     // A database is named after its product, and so may a service be.
     const bool is_elsewhere = cause.kind == BlamedKind::kDatabase && !address.empty() && !address.starts_with("127.") &&
                               !address.starts_with(cause.peer);
-    for (const std::string& name : {address, is_elsewhere ? "" : cause.peer}) {
+    // The span of a gRPC call names no service. If none has ever served the method, only the error does.
+    const std::size_t missing = address.empty() ? cause.error.rfind(kNoEndpoint) : std::string::npos;
+    const std::string target = missing == std::string::npos ? "" : cause.error.substr(missing + kNoEndpoint.size());
+    for (const std::string& name : {address, is_elsewhere ? "" : cause.peer, target}) {
       if (const auto found = services_.find(name); found != services_.end()) return found->second;
     }
     return {};
