@@ -35,6 +35,16 @@ std::string checksum_or_nothing(const Path& file) {
   return backup::read_content(file).value_or(backup::Content()).sha256;
 }
 
+bool is_as_listed(const Path& file, const backup::Entry& entry) {
+  struct stat status{};
+  if (::lstat(file.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return false;
+  const bool looks_same = std::cmp_equal(status.st_size, entry.bytes) && status.st_mtime == entry.modified;
+  return looks_same || checksum_or_nothing(file) == entry.sha256;
+}
+
+// Permissions do not stop root, whose edit of a shared file would change every release that has it.
+bool may_share_files() { return ::geteuid() != 0; }
+
 Result<> set_mode_and_time(const Path& file, const backup::Entry& entry) {
   const std::array<timespec, 2> times{{{0, UTIME_OMIT}, {entry.modified, 0}}};
   if (::chmod(file.c_str(), entry.mode & kReadAndRun) == 0 && ::utimensat(AT_FDCWD, file.c_str(), times.data(), 0) == 0)
@@ -138,7 +148,7 @@ class FolderStager {
     return {};
   }
 
-  // A service that runs as root may have written to the stored file.
+  // The stored file may have been changed through a link to it.
   bool share(const backup::Entry& entry, const Path& stage, std::int64_t& time) const {
     const Path stored = objects_ / entry.target;
     struct stat status{};
@@ -183,8 +193,9 @@ Result<> unpack_entry(const Path& objects, const backup::Entry& entry, const Pat
   if (entry.kind == Kind::kFolder && ::mkdir(path.c_str(), S_IRWXU) == 0) return {};
   if (entry.kind == Kind::kLink && ::symlink(entry.target.c_str(), path.c_str()) == 0) return {};
   if (entry.kind != Kind::kFile) return fail(system_error(errno, "cannot create " + path.string()));
-  if (::link((objects / entry.target).c_str(), path.c_str()) == 0) return {};
-  if (errno == ENOENT) return fail(Error::data_loss("the stored copy of {} is missing; release it again", entry.path));
+  if (!is_as_listed(objects / entry.target, entry))
+    return fail(Error::data_loss("the stored copy of {} is missing or has changed; release it again", entry.path));
+  if (may_share_files() && ::link((objects / entry.target).c_str(), path.c_str()) == 0) return {};
   // File systems limit the links to a file, and some have none.
   const Result<backup::Content> copied = backup::copy_unsynced(objects / entry.target, path);
   return copied ? set_mode_and_time(path, entry) : fail(copied.error());
@@ -207,6 +218,9 @@ Result<> fill_folder(const Path& objects, const std::vector<backup::Entry>& entr
   Result<> done = remove_read_only(folder);
   if (done) done = backup::make_private_folder(folder.parent_path());
   if (done) done = backup::make_private_folder(folder);
+  std::uint64_t bytes = 0;
+  for (const backup::Entry& entry : entries) bytes += entry.bytes + kBytesPerEntry;
+  if (done && !may_share_files()) done = backup::check_space(folder, bytes);
   for (const backup::Entry& entry : entries) {
     if (done) done = unpack_entry(objects, entry, folder / entry.path);
   }
@@ -219,6 +233,17 @@ Result<> fill_folder(const Path& objects, const std::vector<backup::Entry>& entr
   }
   protect(folder, S_IRWXU);
   return done ? backup::sync_file_system(folder) : done;
+}
+
+Result<> check_unchanged(const std::vector<backup::Entry>& entries, const Path& folder) {
+  for (const backup::Entry& entry : entries) {
+    if (entry.kind != Kind::kFile || entry.path.contains(kPythonCache) || is_as_listed(folder / entry.path, entry))
+      continue;
+    return fail(Error::failed_precondition(
+        "{} has changed since it was released; release it again, or move {} away to have it unpacked anew", entry.path,
+        folder.string()));
+  }
+  return {};
 }
 
 Result<StagedFolder> stage_any_folder(const Path& folder, const Path& data, const std::string& service, bool is_sent) {
@@ -269,9 +294,9 @@ Result<> store_folder(const Path& home, const Path& origin, Release& release) {
 
 Result<> unpack_folder(const Path& home, std::uint32_t number) {
   const Path folder = unpacked_folder(home, number);
-  std::error_code ignored;
-  if (std::filesystem::exists(folder, ignored)) return {};
   const Result<backup::Manifest> listing = backup::read_listing(home / std::to_string(number));
+  if (std::error_code ignored; std::filesystem::exists(folder, ignored))
+    return listing ? check_unchanged(listing->entries, folder) : fail(listing.error());
   const Path unfinished = folder.parent_path() / "unfinished";
   Result<> done = listing ? fill_folder(home / kObjectsFolder, listing->entries, unfinished) : fail(listing.error());
   // Root may run `skerry migrate` on the data of another user.
@@ -314,10 +339,7 @@ std::string find_written_file(const Path& home, std::uint32_t number) {
     struct stat status{};
     if (::lstat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
     const auto found = listed.find(path);
-    if (found == listed.end()) return path;
-    const backup::Entry& entry = *found->second;
-    const bool looks_same = std::cmp_equal(status.st_size, entry.bytes) && status.st_mtime == entry.modified;
-    if (!looks_same && checksum_or_nothing(path) != entry.sha256) return path;
+    if (found == listed.end() || !is_as_listed(path, *found->second)) return path;
   }
   return {};
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A released folder on disk, below DATA/releases/SERVICE. NUMBER/files.json lists it, and objects/ has each distinct
-// file once for all releases. The service runs in folders/NUMBER, which consists of hard links to those files, and so
-// is left out of backups and unpacked again after a restore. All calls block.
+// file once for all releases. The service runs in folders/NUMBER, which consists of hard links to those files, or of
+// copies for root, and so is left out of backups and unpacked again after a restore. All calls block.
 #pragma once
 
 #include <cstddef>
@@ -42,7 +42,7 @@ std::filesystem::path unpacked_folder(const std::filesystem::path& home, std::ui
 /// Takes the listing and the new files of `origin`, which is a staged folder or another release's, and unpacks them.
 /// Fills in the checksum.
 Result<> store_folder(const std::filesystem::path& home, const std::filesystem::path& origin, Release& release);
-/// Does nothing if it is unpacked.
+/// If it is unpacked, only checks that none of its files has changed.
 Result<> unpack_folder(const std::filesystem::path& home, std::uint32_t number);
 /// A file that a program has added to the unpacked folder or changed in it, or empty. Python's caches do not count.
 std::string find_written_file(const std::filesystem::path& home, std::uint32_t number);

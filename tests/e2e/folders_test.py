@@ -21,6 +21,7 @@ AT_ONCE = ("--steps", "100", "--step-duration", "0s")
 INTERPRETED = PLAIN | {"command": ["python3", "-B", "app.py"]}
 ODD_NAME = os.fsdecode(b"lib/a 100% \xff\n'name'")
 SECRET = "correct-horse-battery"
+SHARES_FILES = os.geteuid() != 0
 
 
 def make_database(path):
@@ -54,6 +55,9 @@ class Versions(Trials):
     def stored(self):
         return {*self.dev.data.glob("incoming.*"), *self.dev.data.glob("releases/*/*/*")}
 
+    def stored_models(self):
+        return [path for path in (self.dev.data / "releases/web/objects").iterdir() if path.stat().st_size == 700_000]
+
 
 class Folders(Versions):
     def test_a_folder_is_stored_whole_and_shares_what_has_not_changed(self):
@@ -74,7 +78,8 @@ class Folders(Versions):
         self.assertEqual([(one / name).stat().st_mode & 0o722 for name in (".", "lib", "server", "lib/model")],
                          [0o500, 0o500, 0o500, 0o400])
         self.ctl("release", "web", self.build("second"), *QUICK)
-        self.assertTrue((self.place() / "lib/model").samefile(one / "lib/model"))
+        self.assertEqual((self.place() / "lib/model").samefile(one / "lib/model"), SHARES_FILES)
+        self.assertEqual(len(self.stored_models()), 1)
         self.assertEqual(self.variables()["BUILD"], "second")
         self.ctl("rollback", "web")
         self.assertEqual(self.variables()["BUILD"], "first")
@@ -170,9 +175,9 @@ class Folders(Versions):
         self.assertEqual((self.variables()["COLOR"], (two / ODD_NAME).read_text()), ("second", "odd"))
         self.ctl("rollback", "web")
         self.assertEqual((self.variables()["BUILD"], self.variables()["COLOR"]), ("first", "first"))
-        self.assertTrue((self.place() / "lib/model").samefile(two / "lib/model"))
-        next(path for path in (self.dev.data / "releases/web/objects").iterdir()
-             if path.samefile(two / "lib/model")).unlink()
+        self.assertEqual((self.place() / "lib/model").samefile(two / "lib/model"), SHARES_FILES)
+        (model,) = self.stored_models()
+        model.unlink()
         self.assertIn("lib/model of the current release of web is missing",
                       self.skerry("backup", "--data", self.dev.data, self.folder / "later", code=1))
 
@@ -190,7 +195,9 @@ class Folders(Versions):
             (build / "lib/name").chmod(0o600)
             self.ctl("release", "web", build, *AT_ONCE, "--env", f"NUMBER={number}")
             self.dev.process.wait_for(f"read-only build-{number}")
-        self.assertFalse((self.dev.data / "releases/web/folders/2").exists())
+        folders = self.dev.data / "releases/web/folders"
+        self.assertFalse((folders / "2").exists())
+        self.assertTrue((folders / "8/lib/model").samefile(folders / "7/lib/model"))
 
 
 class Settings(Versions):
