@@ -95,6 +95,15 @@ bool requires_caller(const internal::RouteSignature& signature) {
   return std::ranges::any_of(signature.authentications, &internal::RouteSignature::Authentication::is_required);
 }
 
+void note_guard(internal::GuardOrder& order, internal::GuardOrder::Place& place, const Middleware& middleware) {
+  internal::RouteSignature signature;
+  internal::apply_description(middleware, signature);
+  const bool is_guard =
+      requires_caller(signature) ||
+      std::ranges::any_of(signature.authentications, &internal::RouteSignature::Authentication::has_policy);
+  if (is_guard || !guards_in({middleware}).empty()) order.add_guard(place, !is_guard);
+}
+
 }  // namespace
 
 Middleware public_route() {
@@ -102,12 +111,7 @@ Middleware public_route() {
 }
 
 void RouteGroup::use(Middleware middleware) {
-  internal::RouteSignature signature;
-  internal::apply_description(middleware, signature);
-  const bool is_guard =
-      requires_caller(signature) ||
-      std::ranges::any_of(signature.authentications, &internal::RouteSignature::Authentication::has_policy);
-  if (is_guard || !guards_in({middleware}).empty()) routes_->guard_order_.add_guard(place_, !is_guard);
+  note_guard(routes_->guard_order_, place_, middleware);
   chain_.push_back(std::move(middleware));
 }
 
@@ -115,6 +119,8 @@ RouteGroup RouteGroup::group(std::string_view prefix) const {
   RouteGroup nested = *this;
   nested.prefix_ += prefix;
   nested.place_ = routes_->guard_order_.add_group(place_);
+  // A group without a prefix of its own is a selection of routes, and stands for no path.
+  if (!prefix.empty() && prefix != "/") routes_->guard_order_.add_route(nested.place_, nested.prefix_);
   return nested;
 }
 
@@ -122,17 +128,22 @@ Result<> RouteGroup::add(std::string_view method, std::string_view pattern, Rout
                          const std::vector<Middleware>& around) {
   std::vector<Middleware> chain = chain_;
   chain.insert(chain.end(), around.begin(), around.end());
+  // A route with its middleware is like a group of one.
+  internal::GuardOrder& order = routes_->guard_order_;
+  internal::GuardOrder::Place place = order.add_group(place_);
+  for (const Middleware& middleware : around) note_guard(order, place, middleware);
   if (const auto* collector = chain.empty() ? nullptr : chain.back().target<internal::GuardCollector>()) {
     std::vector<Middleware>* const guards = collector->guards;
     chain.pop_back();
     *guards = guards_in(chain);
+    // A gRPC method is also called without its route, so interceptors guard it, and no group does.
+    order.add_guard(place, /*is_own=*/false);
   }
   internal::DescribedHandler& described = handler.described_;
   if (!is_strict_) described.make_strict = nullptr;
   const std::string path = prefix_ + std::string(pattern);
   Result<> added = routes_->add_route(method, path, std::move(described), chain);
-  if (added && !routes_->signatures_.back().is_public)
-    routes_->guard_order_.add_route(place_, fmt::format("{} {}", method, path));
+  if (added && !routes_->signatures_.back().is_public) order.add_route(place, fmt::format("{} {}", method, path));
   return added;
 }
 

@@ -250,6 +250,50 @@ TEST(Service, no_order_of_use_leaves_a_route_without_its_guard) {
   EXPECT_TRUE(starts_after("RU", http::limit_body(1), {}));
 }
 
+TEST(Service, no_route_under_the_prefix_of_a_guarded_group_is_open_by_mistake) {
+  const auto certificates = std::make_shared<auth::CertificateAuthenticator>();
+  const http::Middleware anyone = auth::Guard(certificates).middleware();
+  const http::Middleware known = auth::Guard(certificates, {.roles = {"admin"}}).middleware();
+  const http::Middleware own = [](http::Request&& request, http::Next next) { return next(std::move(request)); };
+  const auto answer = []() -> Task<> { co_return; };
+  for (const http::Middleware* guard : {&known, &own}) {
+    struct Other {
+      std::string pattern;
+      std::vector<http::Middleware> around = {};
+      std::string group = {};
+      http::Middleware of_group = nullptr;
+      http::Middleware of_service = nullptr;
+    };
+    const auto starts = [&](const Other& other, std::string_view inner = "/staff") {
+      Arguments arguments;
+      Service app("test", arguments.count(), arguments.values());
+      if (other.of_service) app.routes().use(other.of_service);
+      http::RouteGroup staff = app.routes().group("/{shop}").group(inner);
+      staff.use(*guard);
+      staff.get("/list", answer);
+      http::RouteGroup second = app.routes().group(other.group);
+      if (other.of_group) second.use(other.of_group);
+      second.get(other.pattern, answer, other.around);
+      app.on_start([]() -> Task<> { co_await Error::internal("it has started"); });
+      return app.run() != 2;
+    };
+    EXPECT_FALSE(starts({.pattern = "/{id}/staff"}));
+    EXPECT_FALSE(starts({.pattern = "/{id}/staff/export"}));
+    EXPECT_FALSE(starts({.pattern = "/{id}/staff/export", .of_service = anyone}));
+    EXPECT_FALSE(starts({.pattern = "/again", .group = "/{shop}/staff"}));
+    EXPECT_FALSE(starts({.pattern = "/staff/export", .group = "/{shop}", .of_group = anyone}));
+    EXPECT_EQ(starts({.pattern = "/{id}/staff/export", .around = {own}}), guard == &own);
+
+    EXPECT_TRUE(starts({.pattern = "/{id}/staffing"}));
+    EXPECT_TRUE(starts({.pattern = "/{id}"}));
+    EXPECT_TRUE(starts({.pattern = "/{id}/login"}, ""));
+    EXPECT_TRUE(starts({.pattern = "/{id}/staff/login", .around = {http::public_route()}}));
+    EXPECT_TRUE(starts({.pattern = "/{id}/staff/me", .around = {anyone}, .of_service = anyone}));
+    EXPECT_TRUE(starts({.pattern = "/again", .group = "/{shop}/staff", .of_group = *guard}));
+    EXPECT_TRUE(starts({.pattern = "/login", .group = "/{shop}/staff", .of_group = http::public_route()}));
+  }
+}
+
 TEST(Service, run_reports_setup_errors) {
   Arguments good;
   Service with_wrong_route("test", good.count(), good.values());
