@@ -76,7 +76,8 @@ Error error_in(int status, const std::string& body) {
   const std::string_view text = std::string_view(body).substr(0, kMaxMessageBytes);
   // The first lines of an HTML page are not informative.
   if (!text.empty() && !text.starts_with('<')) message.append(": ").append(text);
-  return Error(code_of_status(status), std::move(message));
+  // Nobody wrote this body for the caller's own client. It may be a stack trace.
+  return Error(code_of_status(status), std::move(message)).with_private_message();
 }
 
 }  // namespace

@@ -142,6 +142,44 @@ TEST_F(Boundaries, internal_error_is_passed_on_but_an_oversized_answer_never_bla
   });
 }
 
+TEST_F(Boundaries, foreign_error_body_of_an_internal_host_goes_to_the_log_and_not_to_the_client) {
+  create({{"SKERRY_INTERNAL_HOSTS", "127.0.0.1"}});
+  app->get("/python/{status}", [](http::Request request) -> Task<http::Response> {
+    co_return http::text("Traceback " + request.param("status"), std::stoi(request.param("status")));
+  });
+  app->get("/front/{status}", [this](http::Request request) -> Task<> {
+    http::Client own;
+    co_await http::get_json<std::string>(own, url("/python/" + request.param("status")));
+  });
+  run([this]() -> Task<> {
+    for (const int status : {400, 403, 404, 409, 422, 500, 503}) {
+      const std::string seen = co_await fetch(fmt::format("/front/{}", status));
+      EXPECT_EQ(std::stoi(seen), status);
+      EXPECT_FALSE(seen.contains("Traceback")) << seen;
+    }
+  });
+  EXPECT_TRUE(has_logged("Traceback 404"));
+  EXPECT_TRUE(has_logged("Traceback 500"));
+}
+
+TEST_F(Boundaries, internal_grpc_server_passes_on_the_message_of_a_refusal_but_not_of_a_failure) {
+  create({{"SKERRY_INTERNAL_HOSTS", "127.0.0.1"}});
+  app->get("/front/{code}", [this](http::Request request) -> Task<> {
+    testing::EchoRequest call;
+    call.set_text("its own words");
+    call.set_fail_code(std::stoi(request.param("code")));
+    co_await remote()->Echo(call);
+  });
+  run([this]() -> Task<> {
+    for (const Code code : {Code::kNotFound, Code::kUnknown, Code::kInternal, Code::kDataLoss, Code::kUnavailable}) {
+      const std::string seen = co_await fetch(fmt::format("/front/{}", static_cast<int>(code)));
+      EXPECT_EQ(std::stoi(seen), http_status(code));
+      EXPECT_EQ(seen.contains("its own words"), code == Code::kNotFound) << seen;
+    }
+  });
+  EXPECT_TRUE(has_logged("UNAVAILABLE: its own words"));
+}
+
 TEST_F(Boundaries, refused_websocket_and_oversized_download_do_not_blame_the_client) {
   create();
   app->routes().use(http::compress());

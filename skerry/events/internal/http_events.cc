@@ -87,7 +87,8 @@ class HttpTransport final : public Transport {
     if (response) co_return;
     const bool is_refused = response.error().code() == Code::kFailedPrecondition;
     co_await Error::make(is_refused ? Code::kFailedPrecondition : Code::kUnavailable, "cannot publish to K_SINK: {}",
-                         response.error().message());
+                         response.error().message())
+        .as_server_fault();
   }
 
   const std::string sink_;

@@ -124,8 +124,10 @@ Error blame_for_answer(Error answered) {
   const bool is_about_caller = answered.code() == Code::kUnauthenticated ||
                                answered.code() == Code::kResourceExhausted || reason == kOverloadedReason ||
                                reason == kCallerDeniedReason;
-  if (!is_about_caller) return answered;
-  return std::move(answered).as_server_fault();
+  if (is_about_caller) return std::move(answered).as_server_fault();
+  // Other gRPC servers put the text of an uncaught exception, or of a failed connection, into such an error.
+  if (http_status(answered.code()) >= 500) return std::move(answered).with_private_message();
+  return answered;
 }
 
 void log_failure(const Error& error) {
