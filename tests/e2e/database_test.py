@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """The option --database, and consumer groups whose instances disagree about it."""
 
+import signal
+
 import running
 from postgres_server import PostgresServer
+from projects import Project
 from running import wait_until
 from standalone import Program, Standalone, binary
 
@@ -79,6 +82,18 @@ class Urls(Standalone):
             self.assertNotEqual(program.wait(), 0)
             self.assertIn(f"platform.{key}: expected a URL", program.output())
             self.assertNotIn("secret", program.output())
+
+
+class LateDatabase(Project):
+    def test_skerry_run_shows_the_cause_and_the_service_follows_the_database(self) -> None:
+        server = self.enterContext(PostgresServer())
+        server.process.stop(signal.SIGINT)
+        server.process.close()
+        self.save({"name": "user", "program": "shop-user"}, platform={"database": server.url})
+        self.start("run")
+        self.assertIn("UNAVAILABLE: --database", self.wait_for("user", state="crash_loop")["reason"])
+        server.start()
+        self.wait_for("user", state="ready")
 
 
 if __name__ == "__main__":
