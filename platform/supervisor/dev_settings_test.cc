@@ -79,8 +79,19 @@ TEST(DevSettings, a_service_inherits_what_it_names_and_the_login_of_its_engines)
       {"program: a, env: {OTEL_EXPORTER_OTLP_ENDPOINT: 'http://other'}", "OTEL_EXPORTER_OTLP_HEADERS"}};
   for (const auto& [keys, name] : cases) {
     EXPECT_TRUE(service_inherits(keys, name)) << keys;
-    for (const char* other : {"BANK", "PGP_KEY"}) EXPECT_FALSE(service_inherits(keys, other)) << keys << ": " << other;
+    for (const char* other : {"BANK", "PGP_KEY", "PGPW", "CONSUL_HTTP_TOKEN"})
+      EXPECT_FALSE(service_inherits(keys, other)) << keys << ": " << other;
   }
+}
+
+TEST(DevSettings, an_empty_url_keeps_the_database_and_its_login_from_a_service) {
+  const Result<ProjectFile> project = parse_project_file(
+      "platform: {database: 'postgres://db'}\nservices: [{name: a, command: a, env: {SKERRY_DATABASE: ''}}]");
+  const DevSettings settings =
+      combine_settings(project, {.project_file = "skerry.yaml"}, {{"PGPASSWORD", "x"}}).value();
+  const ProcessOptions process = service_environment(settings, settings.project.services.at(0), {});
+  EXPECT_EQ(process.environment.at("SKERRY_DATABASE"), "");
+  EXPECT_EQ(std::ranges::count(process.withheld, "PGPASSWORD"), 1);
 }
 
 }  // namespace

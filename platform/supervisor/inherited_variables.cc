@@ -31,9 +31,22 @@ constexpr std::string_view kForThePlatform =
     "SKERRY_KAFKA_CONFIG,SKERRY_KAFKA_PROPERTIES,"
     // The shell's settings were made for another program.
     "OTEL_SERVICE_NAME,OTEL_SDK_DISABLED,OTEL_TRACES_EXPORTER,OTEL_METRICS_EXPORTER,OTEL_LOGS_EXPORTER";
-constexpr std::string_view kRegistryLogins =
-    "CONSUL_HTTP_TOKEN,CONSUL_HTTP_TOKEN_FILE,NACOS_USERNAME,NACOS_PASSWORD,EUREKA_USERNAME,EUREKA_PASSWORD,"
-    "SPRING_CLOUD_CONFIG_USERNAME,SPRING_CLOUD_CONFIG_PASSWORD";
+// Not all of PG*, which may be a name of the project's own.
+constexpr std::string_view kVariablesOfLibpq =
+    "PGHOST,PGHOSTADDR,PGPORT,PGDATABASE,PGUSER,PGPASSWORD,PGPASSFILE,PGSERVICE,PGSERVICEFILE,PGOPTIONS,PGAPPNAME,"
+    "PGSSL*,PGGSS*,PGKRBSRVNAME,PGREQUIREAUTH,PGREQUIRESSL,PGREQUIREPEER,PGCHANNELBINDING,PGCONNECT_TIMEOUT,"
+    "PGCLIENTENCODING,PGTARGETSESSIONATTRS,PGLOADBALANCEHOSTS,PGMINPROTOCOLVERSION,PGMAXPROTOCOLVERSION,PGDATESTYLE,"
+    "PGTZ,PGGEQO,PGSYSCONFDIR,PGLOCALEDIR";
+
+// These variables complete a URL that the service gets, and keep its login out of the project file.
+std::string_view variables_for_url(std::string_view url) {
+  if (url.starts_with("postgres")) return kVariablesOfLibpq;
+  if (url.starts_with("consul")) return "CONSUL_HTTP_TOKEN,CONSUL_HTTP_TOKEN_FILE";
+  if (url.starts_with("nacos")) return "NACOS_USERNAME,NACOS_PASSWORD";
+  if (url.starts_with("eureka")) return "EUREKA_USERNAME,EUREKA_PASSWORD";
+  if (url.starts_with("spring")) return "SPRING_CLOUD_CONFIG_USERNAME,SPRING_CLOUD_CONFIG_PASSWORD";
+  return {};
+}
 
 bool lists_variable(std::string_view list, std::string_view name) {
   while (!list.empty()) {
@@ -54,10 +67,6 @@ bool refers_to_variable(std::string_view word, std::string_view name) {
   return false;
 }
 
-bool is_variable_of_libpq(std::string_view name) {
-  return name == "PGCONNECT_TIMEOUT" || (name.starts_with("PG") && !name.contains('_'));
-}
-
 }  // namespace
 
 std::vector<std::string> withheld_variables(const Environment& inherited, const ServiceEntry& service,
@@ -65,17 +74,16 @@ std::vector<std::string> withheld_variables(const Environment& inherited, const 
   const auto setting = [&](const std::string& name) {
     return variable_in(given.contains(name) ? given : inherited, name);
   };
-  // These variables complete a URL that the service gets, and keep its login out of the project file.
-  const bool uses_postgres = setting("SKERRY_DATABASE").starts_with("postgres");
-  const bool uses_registry = !setting("SKERRY_REGISTRY").empty() || !setting("SKERRY_CONFIG").empty();
+  std::string for_engines;
+  for (const char* url : {"SKERRY_DATABASE", "SKERRY_REGISTRY", "SKERRY_CONFIG"})
+    for_engines.append(variables_for_url(setting(url))) += ',';
   const std::string for_placeholders = setting("SKERRY_PLACEHOLDER_VARIABLES");
   const auto is_passed = [&](const std::string& name) {
     if (lists_variable(kForThePlatform, name)) return false;
     if (name.starts_with("OTEL_EXPORTER_OTLP_")) return has_own_collector && !name.ends_with("_ENDPOINT");
     const auto names_it = [&name](const std::string& word) { return refers_to_variable(word, name); };
     return lists_variable(kForEveryService, name) || lists_variable(for_placeholders, name) ||
-           std::ranges::any_of(service.command, names_it) || (uses_postgres && is_variable_of_libpq(name)) ||
-           (uses_registry && lists_variable(kRegistryLogins, name));
+           std::ranges::any_of(service.command, names_it) || lists_variable(for_engines, name);
   };
   std::vector<std::string> withheld;
   for (const auto& [name, value] : inherited) {
