@@ -8,9 +8,30 @@
 #include <string>
 
 #include "platform/deploy/secret_references.h"
+#include "skerry/base/json.h"
 
 namespace skerry::platform::deploy {
 namespace {
+
+// One rule for variables, keys of the file and parameters of URLs.
+bool is_name_of_secret(const std::string& name) {
+  static const RE2 ending(
+      R"((?i)(password|passwd|passphrase|secret|token|credentials|authorization|password_hash|[_.-]keys?|)"
+      R"((?-i:[a-z]Key)|)"
+      R"((api|access|secret|private|signing|hmac|routing)key|(^|[_.-])(pass|pwd?|salt|pepper|dsn|webhook(_url)?))$)");
+  static const RE2 ordinary("(?i)partition[_.-]?key|(max|min)_.*");
+  return RE2::PartialMatch(name, ending) && !RE2::FullMatch(name, ordinary);
+}
+
+bool has_secret_parameter(const std::string& text) {
+  static const RE2 parameter(R"([?&]([\w.-]+)=[^$&/\s])");
+  static const RE2 short_name("(?i)key|sig|signature");
+  re2::StringPiece rest(text);
+  for (std::string name; RE2::FindAndConsume(&rest, parameter, &name);) {
+    if (is_name_of_secret(name) || RE2::FullMatch(name, short_name)) return true;
+  }
+  return false;
+}
 
 // `name` is the last key of `place`.
 Result<> refuse_secrets_in(const Plan& plan, const json::value& value, const std::string& place,
@@ -30,6 +51,8 @@ Result<> refuse_secrets_in(const Plan& plan, const json::value& value, const std
   } else if (value.is_array()) {
     for (std::size_t i = 0; checked && i < value.get_array().size(); ++i)
       checked = refuse_secrets_in(plan, value.get_array()[i], fmt::format("{}[{}]", place, i), name);
+  } else if (value.is_number()) {
+    checked = refuse_secrets_in(plan, json::value(json_text(value)), place, name);
   } else if (value.is_string() && is_literal_secret(name, value.get_string())) {
     // The manifests refer to a file of the project through the Secret.
     if (std::error_code ignored; std::filesystem::is_regular_file(plan.folder / value.get_string().c_str(), ignored))
@@ -45,11 +68,6 @@ Result<> refuse_secrets_in(const Plan& plan, const json::value& value, const std
 }  // namespace
 
 bool is_literal_secret(std::string_view name, std::string_view written) {
-  static const RE2 secret_name(
-      R"((?i)(password|passwd|passphrase|secret|token|credentials|authorization|password_hash|skerry_secret_keys|)"
-      R"((api|access|secret|private|signing|hmac|routing)[_.-]?key)$)");
-  // In a variable, but not in a key such as `partition_key`.
-  static const RE2 secret_variable(R"((.*_)?(PASS|PWD?|SALT|PEPPER|DSN|WEBHOOK(_URL)?)|.*_KEYS?)");
   // A private key, a JWT, a Slack webhook, and the tokens of AWS, GitHub, GitLab, Google, Slack and Stripe.
   static const RE2 secret_form(R"(PRIVATE KEY-----|\beyJ[\w-]+\.eyJ[\w-]+\.|hooks\.slack\.com/services/\w|)"
                                R"(\b(AKIA|gh[opsu]_|github_pat_|glpat-|AIza|xox[abp]-|[rs]k_live_|whsec_)[\w-]{16})");
@@ -59,11 +77,10 @@ bool is_literal_secret(std::string_view name, std::string_view written) {
   std::string text(written);
   for (auto found = find_reference(text); found; found = find_reference(text, found->begin + 1))
     text.replace(found->begin, found->end - found->begin, "$");
-  if (RE2::PartialMatch(text, inner_secret) || RE2::PartialMatch(text, secret_form)) return true;
+  if (RE2::PartialMatch(text, inner_secret) || RE2::PartialMatch(text, secret_form) || has_secret_parameter(text))
+    return true;
   if (name == "SKERRY_ETCD_USER") return RE2::PartialMatch(text, "^[^$]*:[^$]") && !text.starts_with("file:");
-  const std::string key(name);
-  return (RE2::PartialMatch(key, secret_name) || RE2::FullMatch(key, secret_variable)) && !find_reference(written) &&
-         !RE2::FullMatch(text, no_secret);
+  return is_name_of_secret(std::string(name)) && !find_reference(written) && !RE2::FullMatch(text, no_secret);
 }
 
 Result<> check_no_literal_secrets(const Plan& plan) {

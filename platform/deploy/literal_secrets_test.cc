@@ -36,5 +36,16 @@ TEST(LiteralSecrets, are_known_by_the_short_names_of_variables_and_by_their_form
     EXPECT_TRUE(is_literal_secret("BANK", start + std::string(20, 'A'))) << start;
 }
 
+TEST(LiteralSecrets, have_the_same_names_in_variables_keys_and_urls) {
+  for (const std::string name : {"PAY_KEY", "pay_key", "pay-key", "payKey", "db_pass", "sentry_dsn", "salt"}) {
+    EXPECT_TRUE(is_literal_secret(name, "abc")) << name;
+    EXPECT_TRUE(is_literal_secret("url", "https://pay/v1?page=1&" + name + "=abc")) << name;
+  }
+  EXPECT_TRUE(is_literal_secret("url", "https://pay/v1?key=abc"));
+  for (const char* name : {"monkey", "max_keys", "compass"}) EXPECT_FALSE(is_literal_secret(name, "5")) << name;
+  for (const char* url : {"https://pay/v1?key=${KEY}", "mysql://db?ssl-key=/run/key", "https://pay/v1?page=1"})
+    EXPECT_FALSE(is_literal_secret("url", url)) << url;
+}
+
 }  // namespace
 }  // namespace skerry::platform::deploy

@@ -63,12 +63,14 @@ class Settings(Deploying):
                             "sasl.password"),
                            ("services: [{name: a, command: x, env: [API_KEY=hunter2]}]", "API_KEY"),
                            ("services: [{name: a, program: x, config: {bank: {token: hunter2}}}]", "token"),
+                           ("services: [{name: a, program: x, config: {pay_key: hunter2}}]", "pay_key"),
                            ("services: [{name: a, command: [x, '--password=hunter2']}]", "command"),
                            ("kubernetes: {env: {SKERRY_ETCD_USER: 'root:hunter2'}}", "SKERRY_ETCD_USER"),
                            ("gateway: {auth: {a: {introspection: {url: 'https://a', client_id: a, "
                             "client_secret: hunter2}}}}", "client_secret")):
             self.assert_refused(text, f"--not-secret {name}")
             self.assertIn("hunter2", self.deploy(text, "--not-secret", name).done.stdout)
+        self.assert_refused("services: [{name: a, program: x, config: {password: 123456}}]", "--not-secret password")
         self.assert_refused("services: []", "--env.API_KEY looks like a secret", "--env", "API_KEY=hunter2")
 
     def test_knative_gives_a_request_the_time_of_its_route_and_its_own_limits_are_named(self):
