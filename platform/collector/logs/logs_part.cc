@@ -20,8 +20,7 @@ Task<> keep_synced(LogStore* store) {
     co_await skerry::internal::pause_between_rounds(kLogSyncInterval);
     const Result<> synced = co_await blocking([store] { return store->sync(); }).result();
     if (!std::exchange(has_failed, !synced) && !synced) {
-      log::error("cannot sync log lines, so a power failure may lose them; check the disk",
-                 {{"error", synced.error().message()}});
+      log::error("cannot sync log lines, so a power failure may lose them", {{"error", synced.error().message()}});
     }
   }
 }
@@ -77,7 +76,9 @@ Task<> LogsPart::maintain() {
     co_await blocking([this] { store_->maintain(); });
     const std::uint64_t before = std::exchange(failed, store_->statistics().failed_lines);
     if (failed > before)
-      log::error("cannot write log lines; check the free disk space and the directory", {{"failed", failed - before}});
+      log::error(
+          "cannot write log lines; check the free disk space, the directory's permissions and the limit on open files",
+          {{"failed", failed - before}});
     if (const std::optional<Error> failure = store_->take_removal_failure()) log::error(failure->message());
     const bool is_low = store_->statistics().disk_low;
     if (!std::exchange(was_low, is_low) && is_low) {

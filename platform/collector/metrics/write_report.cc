@@ -31,7 +31,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, kSampleDrops
     {"service_limit",
      "the services beyond telemetry.metrics.max_services have too many series together; keep instance IDs out of the "
      "service or job name, or raise that limit"},
-    {"disk", "the data directory cannot be written; free some disk space"},
+    {"disk", "the data directory cannot be written; check its free space, its permissions and the limit on open files"},
 }};
 
 std::string drop_message(const Labels& labels, Timestamp time, std::string_view why) {

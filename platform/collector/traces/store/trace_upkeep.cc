@@ -29,8 +29,9 @@ Task<> keep_trace_store(TraceStore* store) {
     }
     if (!after.has_stopped_evicting && before.has_stopped_evicting) log::info("the disk has room for spans again");
     if (after.failed_writes > before.failed_writes) {
-      log::error("cannot write spans to the disk; check its free space and permissions",
-                 {{"failed_exports", after.failed_writes - before.failed_writes}});
+      log::error(
+          "cannot write spans; check the free disk space, the directory's permissions and the limit on open files",
+          {{"failed_exports", after.failed_writes - before.failed_writes}});
     }
     if (after.torn_bytes > before.torn_bytes) {
       log::warning("skipped spans that are damaged, unreadable or incomplete",
