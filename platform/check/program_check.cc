@@ -2,17 +2,27 @@
 #include "platform/check/program_check.h"
 
 #include <algorithm>
+#include <filesystem>
+#include <string_view>
 
 #include "platform/project/supervision.h"
+#include "platform/settings/expanded_values.h"
 #include "platform/supervisor/launch_plan.h"
 #include "platform/supervisor/program_marks.h"
 #include "platform/supervisor/side_run.h"
 #include "skerry/async/runtime.h"
+#include "skerry/base/internal/url.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/net/internal/service_tls_client.h"
 
 namespace skerry::platform {
 namespace {
+
+bool has_unknown_database_scheme(std::string_view url) {
+  const std::string_view scheme = Url(url).scheme;
+  if (scheme.empty() || scheme.contains('/') || url.starts_with("sqlite:") || url.starts_with("file:")) return false;
+  return scheme != "postgres" && scheme != "postgresql" && scheme != "mysql" && scheme != "mariadb";
+}
 
 Task<> check_program(const DevSettings* settings, const ServiceEntry* service, std::vector<std::string>* warnings) {
   const ProjectFile& project = settings->project;
@@ -37,6 +47,11 @@ Task<> check_program(const DevSettings* settings, const ServiceEntry* service, s
       warnings->push_back(fmt::format("{} calls {}, which is not in this project", service->name, target));
   }
   if (!own.error.empty()) co_await Error::failed_precondition("it would not start: {}", own.error);
+  const Environment& given = plan.instance.program.environment;
+  const std::string database =
+      variable_in(given.contains("SKERRY_DATABASE") ? given : settings->inherited, "SKERRY_DATABASE");
+  if (own.database && has_unknown_database_scheme(database))
+    co_await Error::failed_precondition("SKERRY_DATABASE: expected postgres://..., mysql://..., sqlite:PATH or a path");
   if (own.slot && service->slots == 0)
     co_await Error::failed_precondition("its program asks for a slot; add the key `slots`");
 }
@@ -59,6 +74,7 @@ ProgramFindings check_programs(const ProjectFile& project, const std::string& pr
     const Result<> checked = runtime.run([&] { return check_program(&*settings, &service, &found.warnings); });
     if (!checked) found.mistakes.push_back(service.name + ": " + checked.error().message());
   }
+  hide_expanded_values(project.source, std::filesystem::absolute(project_file).parent_path(), found.mistakes);
   return found;
 }
 

@@ -15,6 +15,7 @@
 #include "platform/gateway/settings.h"
 #include "platform/hosting/platform_ports.h"
 #include "platform/project/sidecar_entry.h"
+#include "platform/settings/expanded_values.h"
 #include "platform/settings/fields.h"
 #include "platform/settings/nearest_key.h"
 #include "platform/settings/settings_document.h"
@@ -203,6 +204,34 @@ void warn_of_env_conflicts(ProjectFile& project) {
   }
 }
 
+/// Only a warning, because a program may have variables of its own with this prefix.
+void warn_of_misspelt_variables(ProjectFile& project) {
+  constexpr std::string_view kPrefix = "SKERRY_";
+  constexpr std::string_view kNames =
+      "ADMIN ADMIN_TOKEN ADVERTISE ALLOWED_CALLERS ALLOWED_HOSTS AMQP AUTHOR AUTH_HEADERS_FROM CACHE_DIRECTORY "
+      "CHECK CONFIG CONFIRMED_SLOTS DASHBOARD DASHBOARD_TOKEN DATA DATABASE DATABASE_CONNECTIONS DATA_NAME "
+      "DRAIN_DELAY DRAIN_TIMEOUT EDITION ETCD ETCD_CA ETCD_CERT ETCD_KEY ETCD_USER EVENTS EXPOSE_WAITING_EVENTS "
+      "GATEWAY GRPC_MAX_MESSAGE_BYTES HEAP_SAMPLING HOST_ADDRESS IDENTITY INSTANCE INTERNAL_HOSTS KAFKA "
+      "KAFKA_CONFIG KAFKA_PROPERTIES KAFKA_USERS LISTEN LOG_FORMAT LOG_LEVEL MAX_LOG_MESSAGE_BYTES "
+      "MAX_SERIES_PER_METRIC METADATA NATIVE_HISTOGRAMS NO_MIGRATE PLACEHOLDER_VARIABLES PROFILES REDIS REGISTER_AS "
+      "REGISTER_IN_ETCD REGISTRY REGISTRY_CACHE REQUIRE_CONFIG SECRET_KEYS SECRET_KEY_FILE SERVICE SERVICE_CONFIG "
+      "SERVICE_TOKEN SERVICE_VERSION SHED_LOAD SLOT SLOTS SLOT_DATA SLOW_QUERY START_TIMEOUT TAGS TEST_DATABASE "
+      "TLS_CA TLS_CERT TLS_CLIENT_CA TLS_KEY WEIGHT WORKERS ZONE ";
+  std::vector<std::string_view> known;
+  for (std::string_view rest = kNames; !rest.empty();) known.push_back(take_until(rest, ' '));
+  for (std::size_t i = 0; i < project.services.size(); ++i) {
+    for (const auto& [name, value] : project.services[i].env) {
+      if (!name.starts_with(kPrefix)) continue;
+      const std::string_view own = std::string_view(name).substr(kPrefix.size());
+      if (own.starts_with("CONFIG_") || own.starts_with("SIDECAR_") || std::ranges::count(known, own) > 0) continue;
+      if (const std::string_view nearest = nearest_key(own, known); !nearest.empty()) {
+        project.warnings.push_back(fmt::format(
+            "services[{}].env.{}: Skerry reads no such variable (did you mean {}{}?)", i, name, kPrefix, nearest));
+      }
+    }
+  }
+}
+
 /// Only a warning, because the system can run without backups.
 void warn_of_failing_backups(ProjectFile& project) {
   if (!project.backup) return;
@@ -243,6 +272,7 @@ void check_beyond_reading(ExaminedProject& examined, const std::filesystem::path
     if (options.flags == nullptr) check_authority_files(examined);
     warn_of_shared_ports(project, options.flags != nullptr ? *options.flags : DevOptions());
     if (options.flags == nullptr) warn_of_env_conflicts(project);
+    warn_of_misspelt_variables(project);
     warn_of_failing_backups(project);
   }
   if (options.flags != nullptr && options.flags->etcd) platform.etcd.reset();
@@ -266,13 +296,18 @@ Result<ExaminedProject> check_project(const std::string& path, const CheckOption
   if (options.flags != nullptr) own.log.target = telemetry::LogTarget::kNone;
   telemetry::Telemetry telemetry(std::move(own));
   Runtime runtime({.workers = 1});
+  const std::filesystem::path folder = std::filesystem::absolute(path).parent_path();
   Result<> checked = runtime.run([&]() -> Task<> {
     const telemetry::AttachTelemetry attached(telemetry);
-    check_beyond_reading(*examined, std::filesystem::absolute(path).parent_path(), options);
+    check_beyond_reading(*examined, folder, options);
     co_return;
   });
   if (!checked) return fail(std::move(checked));
   ProjectFile& project = examined->project;
+  if (options.use != ProjectUse::kManifests) {
+    hide_expanded_values(project.source, folder, examined->mistakes);
+    hide_expanded_values(project.source, folder, project.warnings);
+  }
   project.warnings = project.source.locate(project.warnings);
   return examined;
 }

@@ -33,6 +33,36 @@ TEST(ProjectCheck, warns_of_a_wrong_broker_address) {
   EXPECT_EQ(warnings_about("platform: {kafka: 'a, SASL_SSL://b:9096,[::1]:9092'}"), "");
 }
 
+TEST(ProjectCheck, warns_of_a_misspelt_variable_of_skerry) {
+  EXPECT_TRUE(warnings_about("services: [{name: a, program: a, env: {SKERRY_DATABSE: x}}]")
+                  .contains("env.SKERRY_DATABSE: Skerry reads no such variable (did you mean SKERRY_DATABASE?)"));
+  EXPECT_EQ(
+      warnings_about("services: [{name: a, program: a, env: [SKERRY_DATABASE=x, SKERRY_CONFIG_A=1, SKERRY_MINE=1]}]"),
+      "");
+}
+
+TEST(ProjectCheck, refuses_a_misspelt_scheme) {
+  for (const char* key : {"database: 'postgress://a'", "redis: 'redisss://a'", "amqp: 'amqpp://a'"})
+    EXPECT_FALSE(parse_project_file(fmt::format("platform: {{{}}}", key)).has_value()) << key;
+  warnings_about("platform: {database: 'postgresql://a', redis: 'rediss+cluster://a', amqp: 'amqps://a'}");
+}
+
+TEST(ProjectCheck, a_mistake_shows_the_reference_and_not_its_value) {
+  const disk::TemporaryDirectory folder;
+  std::ofstream(folder.path("secret")) << "Hunter22\n";
+  std::ofstream(folder.path("own.env")) << "SHORT_SECRET=abc\nLONG_SECRET=Hunter33\n";
+  std::ofstream(folder.path("skerry.yaml")) << R"(
+env_file: own.env
+platform: {etcd: "file:secret"}
+gateway: {trusted_proxies: ["${SHORT_SECRET}"]}
+services: [{name: a, command: a, working_directory: "${LONG_SECRET}", depends_on: ["${file:secret}"]}])";
+  const std::string message = read_checked_project(folder.path("skerry.yaml"), {}).error().message();
+  for (const char* shown : {R"("${file:secret}" is not HOST:PORT)", R"(got "${SHORT_SECRET}")",
+                            "/${LONG_SECRET} is not a directory", R"(no service "${file:secret}")"})
+    EXPECT_TRUE(message.contains(shown)) << shown << " in " << message;
+  EXPECT_FALSE(message.contains("Hunter")) << message;
+}
+
 TEST(ProjectCheck, reads_the_defaults_of_a_gateway_without_routes) {
   EXPECT_TRUE(warnings_about("gateway: {defaults: {deadlin: 3s}}").contains("did you mean deadline?"));
   EXPECT_EQ(warnings_about("gateway: {defaults: {deadline: 3s}}"), "");

@@ -17,6 +17,7 @@
 #include "platform/project/kubernetes_entry.h"
 #include "platform/project/supervision.h"
 #include "platform/project/triggers.h"
+#include "platform/settings/expanded_values.h"
 #include "platform/settings/fields.h"
 #include "platform/settings/json_schema.h"
 #include "platform/settings/nearest_key.h"
@@ -258,7 +259,12 @@ Result<ExaminedProject> examine(const ProjectSource& source, const std::filesyst
   project.source = source;
   project.warnings = document->warnings();
   project.text = text;
-  return ExaminedProject{std::move(project), document->mistakes()};
+  std::vector<std::string> mistakes = document->mistakes();
+  if (use != ProjectUse::kManifests) {
+    hide_expanded_values(source, folder, mistakes);
+    hide_expanded_values(source, folder, project.warnings);
+  }
+  return ExaminedProject{std::move(project), std::move(mistakes)};
 }
 
 Result<ProjectFile> without_mistakes(Result<ExaminedProject> examined) {

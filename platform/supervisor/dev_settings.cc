@@ -60,8 +60,8 @@ Result<> read_start_timeout(DevSettings& settings) {
   int seconds = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
   if (error != std::errc() || end != text.data() + text.size() || seconds < 1 || seconds > kMaxStartTimeoutSeconds) {
-    return fail(Error::invalid_argument("SKERRY_DEV_START_TIMEOUT: expected seconds from 1 to {}, got '{}'",
-                                        kMaxStartTimeoutSeconds, text));
+    return fail(
+        Error::invalid_argument("SKERRY_DEV_START_TIMEOUT: expected seconds from 1 to {}", kMaxStartTimeoutSeconds));
   }
   settings.start_timeout = std::chrono::seconds(seconds);
   return {};

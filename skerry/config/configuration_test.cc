@@ -49,8 +49,7 @@ TEST(Configuration, fails_on_invalid_file_or_environment) {
   const auto file = Configuration<Orders>::create({.file = R"({"max_items":0})"});
   EXPECT_EQ(file.error().to_string(), "INVALID_ARGUMENT: file: max_items: expected 1 to 1000");
   const auto environment = Configuration<Orders>::create({.environment = {{"SKERRY_CONFIG_TIMEOUT_MS", "soon"}}});
-  EXPECT_EQ(environment.error().to_string(),
-            R"(INVALID_ARGUMENT: environment: timeout_ms: expected an integer, got "soon")");
+  EXPECT_EQ(environment.error().to_string(), R"(INVALID_ARGUMENT: environment: timeout_ms: expected an integer)");
   const auto defaults = Configuration<Orders>::create({.defaults = {.max_items = 0}});
   EXPECT_FALSE(defaults.has_value());
 }

@@ -172,7 +172,7 @@ TEST(Layers, upper_layer_does_not_mask_invalid_value) {
   Layers<Shop> layers;
   ASSERT_TRUE(layers.apply(Layer::kRegistry, R"({"max_items":20})").has_value());
   EXPECT_EQ(layers_problem(layers.apply(Layer::kFile, R"({"max_items":"x"})")),
-            R"(INVALID_ARGUMENT: file: max_items: expected an integer, got "x")");
+            R"(INVALID_ARGUMENT: file: max_items: expected an integer)");
   EXPECT_TRUE(layers.clear(Layer::kRegistry).has_value());
 }
 
@@ -261,12 +261,37 @@ TEST(Layers, warns_about_unknown_variable) {
 TEST(Layers, invalid_variable_error_names_the_field) {
   Layers<Shop> layers;
   EXPECT_EQ(layers_problem(layers.apply_environment({{"SKERRY_CONFIG_MAX_ITEMS", "many"}})),
-            R"(INVALID_ARGUMENT: environment: max_items: expected an integer, got "many")");
+            R"(INVALID_ARGUMENT: environment: max_items: expected an integer)");
   EXPECT_EQ(layers_problem(layers.apply_environment({{"SKERRY_CONFIG_MODE", "slow"}})),
-            R"(INVALID_ARGUMENT: environment: mode: expected one of "fast", "safe", got "slow")");
+            R"(INVALID_ARGUMENT: environment: mode: expected one of "fast", "safe")");
   EXPECT_EQ(
       layers_problem(layers.apply_environment({{"SKERRY_CONFIG_LIMITS", "7"}, {"SKERRY_CONFIG_LIMITS__BURST", "7"}})),
-      "INVALID_ARGUMENT: environment: limits: expected an object, got 7");
+      "INVALID_ARGUMENT: environment: limits: expected an object");
+}
+
+TEST(Layers, an_error_shows_no_value_of_the_file) {
+  const std::string long_text = R"({"open":")" + std::string(100, 'h') + R"("})";
+  const std::pair<std::string, std::string> cases[] = {
+      {R"({"max_items":"hun\"ter2"})", "max_items: expected an integer"},
+      {R"({"currency":123456})", "currency: expected a string"},
+      {R"({"max_items":"true"})", "max_items: expected an integer, got true"},
+      {long_text, "open: expected true or false"},
+      {R"(["hunter2"])", "expected a JSON object"}};
+  for (const auto& [file, problem] : cases)
+    EXPECT_EQ(layers_problem(Layers<Shop>().start(file, {})), "INVALID_ARGUMENT: file: " + problem);
+}
+
+TEST(Layers, a_text_in_the_file_takes_the_type_of_its_field) {
+  Layers<Shop> layers;
+  const std::string file = R"({"max_items":"4","min_items":"2","currency":"978","open":"false",)"
+                           R"("limits":{"rate":"2.5"},"quotas":{"a b":"7"}})";
+  ASSERT_EQ(layers_problem(layers.start(file, {{"SKERRY_CONFIG_MIN_ITEMS", "3"}})), "accepted");
+  EXPECT_EQ(layers.value().max_items, 4);
+  EXPECT_EQ(layers.value().min_items, 3);
+  EXPECT_EQ(layers.value().currency, "978");
+  EXPECT_FALSE(layers.value().open);
+  EXPECT_EQ(layers.value().limits.rate, 2.5);
+  EXPECT_EQ(layers.value().quotas.at("a b"), 7);
 }
 
 TEST(Layers, the_process_environment_is_read_by_its_prefix) {

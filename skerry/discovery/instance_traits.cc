@@ -28,7 +28,7 @@ Result<std::map<std::string, std::string>> parse_metadata(const std::string& tex
   for (const std::string& pair : comma_separated(text)) {
     const std::size_t equals = pair.find('=');
     if (equals == 0 || equals == std::string::npos) {
-      return fail(Error::invalid_argument("expected NAME=VALUE,NAME=VALUE or a JSON object, got \"{}\"", pair));
+      return fail(Error::invalid_argument("expected NAME=VALUE,NAME=VALUE or a JSON object"));
     }
     metadata[pair.substr(0, equals)] = pair.substr(equals + 1);
   }
@@ -40,7 +40,7 @@ Result<HealthCheck> parse_check(const std::string& text) {
   const std::size_t colon = text.find(':');
   const Result<CheckKind> kind = parse_json<CheckKind>(to_json(text.substr(0, colon)));
   if (!kind || (colon != std::string::npos && *kind != CheckKind::kHttp && *kind != CheckKind::kGrpc)) {
-    return fail(Error::invalid_argument("expected http, http:/PATH, tcp, grpc, grpc:SERVICE or ttl, got \"{}\"", text));
+    return fail(Error::invalid_argument("expected http, http:/PATH, tcp, grpc, grpc:SERVICE or ttl"));
   }
   HealthCheck check{.kind = *kind, .path = colon == std::string::npos ? "" : text.substr(colon + 1)};
   if (Result<> valid = check.validate(); !valid) return fail(std::move(valid));
@@ -56,7 +56,7 @@ Result<InstanceTraits> parse_traits(const TraitTexts& texts) {
                                         kMaxTraitsBytes));
   }
   const Result<std::uint32_t> weight = parse_weight(texts.weight.empty() ? "1" : texts.weight);
-  if (!weight) return fail(Error::invalid_argument("--weight: {}, got \"{}\"", weight.error().message(), texts.weight));
+  if (!weight) return fail(Error::invalid_argument("--weight: {}", weight.error().message()));
   Result<std::map<std::string, std::string>> metadata = parse_metadata(texts.metadata);
   if (!metadata) return fail(std::move(metadata).error().annotate("--metadata"));
   InstanceTraits traits{.version = texts.version,

@@ -41,7 +41,7 @@ TEST(ServiceCompute, mistakes_stop_the_start) {
                 app.grpc_options().receive_message_bytes_max = 1;
               }).contains("changed too late"));
   EXPECT_TRUE(why_refused([](Service&) {}, {.environment = {{"SKERRY_GRPC_MAX_MESSAGE_BYTES", "lots"}}})
-                  .contains("got 'lots'"));
+                  .ends_with("expected a number of bytes below 2 GiB, such as 67108864"));
 }
 
 TEST(ServiceCompute, the_message_limit_applies_to_the_server_and_to_clients) {

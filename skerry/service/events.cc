@@ -25,7 +25,7 @@ void connect_service_bus(Service& app, ServiceState& state) {
     Result<> used = events::internal::use_http_events(*bus, app.routes(), sink, kafka);
     if (!used) state.refuse(std::move(used).error());
   } else if (transport != "kafka") {
-    state.refuse(Error::invalid_argument("SKERRY_EVENTS: expected kafka or http, got '{}'", transport));
+    state.refuse(Error::invalid_argument("SKERRY_EVENTS: expected kafka or http"));
   } else if (!state.is_platform_command() && state.variable(kUnsharedBrokerVariable)) {
     state.refuse(Error::failed_precondition("{}", kUnsharedBrokerReason));
   }

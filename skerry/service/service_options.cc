@@ -123,7 +123,7 @@ Result<unsigned> workers_option(const std::string& text) {
   unsigned number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size() || number > kMaxWorkers) {
-    return fail(Error::invalid_argument("--workers: expected a number from 0 to {}, got '{}'", kMaxWorkers, text));
+    return fail(Error::invalid_argument("--workers: expected a number from 0 to {}", kMaxWorkers));
   }
   return number;
 }
@@ -134,7 +134,7 @@ Result<bool> require_config_option(const OptionTexts& texts) {
   if (text.empty()) return has_centre;
   if (text == "false" || text == "0") return false;
   if (text != "true" && text != "1") {
-    return fail(Error::invalid_argument("--require-config: expected true or false, got '{}'", text));
+    return fail(Error::invalid_argument("--require-config: expected true or false"));
   }
   if (!has_centre) return fail(Error::invalid_argument("--require-config: needs a registry; set --etcd"));
   return true;
@@ -144,7 +144,7 @@ Result<std::optional<std::chrono::milliseconds>> shed_load_option(const std::str
   if (text.empty() || text == kNone) return std::nullopt;
   const auto target = parse_flag_duration(text, std::chrono::minutes(1));
   if (target && target->count() > 0) return target;
-  return fail(Error::invalid_argument("--shed-load: expected a duration from 1ms to 1m, or none, got '{}'", text));
+  return fail(Error::invalid_argument("--shed-load: expected a duration from 1ms to 1m, or none"));
 }
 
 bool is_wildcard(std::string_view host) { return host == "0.0.0.0" || host == "::"; }
@@ -177,8 +177,7 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
   if (!workers) return fail(std::move(workers));
   const std::optional<telemetry::LogLevel> level = telemetry::parse_log_level(texts.log_level);
   if (!level) {
-    return fail(
-        Error::invalid_argument("--log-level: expected debug, info, warning or error, got '{}'", texts.log_level));
+    return fail(Error::invalid_argument("--log-level: expected debug, info, warning or error"));
   }
   Result<LogFormat> format = parse_log_format(texts.log_format);
   if (!format) return fail(std::move(format));

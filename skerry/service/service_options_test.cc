@@ -50,8 +50,7 @@ TEST(ServiceOptions, require_the_configuration_of_a_registry_unless_told_otherwi
   EXPECT_TRUE(read_options({"--require-config"}).options->require_config);
   EXPECT_TRUE(read_options({}, on).options->require_config);
   EXPECT_FALSE(read_options({"--require-config=false"}, on).options->require_config);
-  EXPECT_EQ(refusal_of({}, {{"SKERRY_REQUIRE_CONFIG", "sure"}}),
-            "--require-config: expected true or false, got 'sure'");
+  EXPECT_EQ(refusal_of({}, {{"SKERRY_REQUIRE_CONFIG", "sure"}}), "--require-config: expected true or false");
   EXPECT_EQ(refusal_of({"--etcd", "none"}, on), "--require-config: needs a registry; set --etcd");
 }
 
@@ -61,8 +60,7 @@ TEST(ServiceOptions, shed_load_unless_told_otherwise) {
   EXPECT_EQ(read_options({}, on).options->shed_load, std::chrono::milliseconds(250));
   EXPECT_FALSE(read_options({"--shed-load", "none"}, on).options->shed_load);
   for (const char* wrong : {"true", "0ms", "2m"}) {
-    EXPECT_EQ(refusal_of({"--shed-load", wrong}),
-              fmt::format("--shed-load: expected a duration from 1ms to 1m, or none, got '{}'", wrong));
+    EXPECT_EQ(refusal_of({"--shed-load", wrong}), "--shed-load: expected a duration from 1ms to 1m, or none");
   }
 }
 

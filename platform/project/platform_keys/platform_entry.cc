@@ -22,12 +22,13 @@ std::optional<std::string> read_addresses(const SettingValue& value) {
   return value.is_list() ? read_comma_list(value) : secret_text(value);
 }
 
-/// Checks only how the scheme begins; the clients know its variants, such as rediss://. Never quotes the URL.
+/// The clients know the variants of a scheme, such as redis+cluster://. Never quotes the URL.
 std::optional<std::string> read_engine_url(const SettingValue& value, std::initializer_list<std::string_view> schemes) {
   if (!value.is_set()) return std::nullopt;
   std::optional<std::string> url = value.is_text() ? secret_text(value) : std::nullopt;
   for (const std::string_view scheme : schemes) {
-    if (url && (url->empty() || (url->starts_with(scheme) && url->contains("://")))) return url;
+    if (url && (url->empty() || (url->substr(0, url->find_first_of("+:")) == scheme && url->contains("://"))))
+      return url;
   }
   value.refuse(fmt::format("expected a URL such as {}://user:password@host", *schemes.begin()));
   return std::nullopt;
@@ -92,9 +93,9 @@ void PlatformEntry::declare(Fields& fields) {
   kafka = brokers.is_mapping() ? keys.brokers : read_addresses(brokers);
   kafka_properties = keys.properties;
   database = read_engine_url(fields.custom<Secret>("database", "The URL of PostgreSQL or MySQL, instead of SQLite."),
-                             {"postgres", "mysql", "mariadb"});
-  redis = read_engine_url(fields.custom<Secret>("redis", "The URL of Redis."), {"redis"});
-  amqp = read_engine_url(fields.custom<Secret>("amqp", "The URL of RabbitMQ, for work queues."), {"amqp"});
+                             {"postgres", "postgresql", "mysql", "mariadb"});
+  redis = read_engine_url(fields.custom<Secret>("redis", "The URL of Redis."), {"redis", "rediss"});
+  amqp = read_engine_url(fields.custom<Secret>("amqp", "The URL of RabbitMQ, for work queues."), {"amqp", "amqps"});
   otlp = secret_text(fields.custom<Secret>("otlp", "The URL of an OTLP collector, instead of the embedded one."));
   if (fields.add("registry", registry, "The URL of a registry of instances other than etcd.")) {
     registry = absolute_registry_url(*registry, fields.rules().folder);

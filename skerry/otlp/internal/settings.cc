@@ -84,7 +84,7 @@ class SettingsReader {
       if (ratio >= 0 && ratio <= 1) {
         rule.ratio = ratio;
       } else {
-        warn(fmt::format("OTEL_TRACES_SAMPLER_ARG: expected a number from 0 to 1, got '{}'", argument));
+        warn("OTEL_TRACES_SAMPLER_ARG: expected a number from 0 to 1");
       }
     }
     settings_.sampling = rule;
@@ -146,7 +146,7 @@ class SettingsReader {
   std::string one_of(std::string_view variable, std::string value, std::initializer_list<std::string_view> allowed) {
     make_lower_case(value);
     if (value.empty() || std::ranges::count(allowed, std::string_view(value)) > 0) return value;
-    warn(fmt::format("{}: expected one of {}, got '{}'", variable, fmt::join(allowed, ", "), value));
+    warn(fmt::format("{}: expected one of {}", variable, fmt::join(allowed, ", ")));
     return {};
   }
 
@@ -158,7 +158,7 @@ class SettingsReader {
     const std::string value = text(variable);
     const std::int32_t number = parse_setting_number<std::int32_t>(value).value_or(0);
     if (number > 0) return std::chrono::milliseconds(number);
-    if (!value.empty()) warn(fmt::format("{}: expected a positive number of milliseconds, got '{}'", variable, value));
+    if (!value.empty()) warn(fmt::format("{}: expected a positive number of milliseconds", variable));
     return fallback;
   }
 
@@ -167,7 +167,7 @@ class SettingsReader {
     if (const auto number = parse_setting_number<std::size_t>(value); number && *number >= least && *number <= most) {
       limit = *number;
     } else if (!value.empty()) {
-      warn(fmt::format("{}: expected a number from {} to {}, got '{}'", variable, least, most, value));
+      warn(fmt::format("{}: expected a number from {} to {}", variable, least, most));
     }
   }
 

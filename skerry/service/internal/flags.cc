@@ -123,8 +123,9 @@ void Flags::refuse(Error error) {
 }
 
 void Flags::refuse_value(const Flag& flag, std::string_view expected, std::string_view value) {
-  refuse(Error::invalid_argument("{}{}: expected {}, got '{}'", flag.name,
-                                 flag.variable.empty() ? "" : " or " + flag.variable, expected, value));
+  // A variable may hold a secret.
+  refuse(flag.variable.empty() ? Error::invalid_argument("{}: expected {}, got '{}'", flag.name, expected, value)
+                               : Error::invalid_argument("{} or {}: expected {}", flag.name, flag.variable, expected));
 }
 
 }  // namespace skerry::internal

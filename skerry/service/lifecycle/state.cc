@@ -173,14 +173,12 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
   if (lower_case(options_.database).contains("timezone%3d")) database_options_.postgres.time_zone.clear();
   if (const std::string text = variable("SKERRY_SLOW_QUERY").value_or(""); !text.empty()) {
     const std::optional<std::chrono::milliseconds> threshold = parse_flag_duration(text);
-    if (!threshold)
-      refuse(Error::invalid_argument("SKERRY_SLOW_QUERY: expected a duration such as 100ms, got '{}'", text));
+    if (!threshold) refuse(Error::invalid_argument("SKERRY_SLOW_QUERY: expected a duration such as 100ms"));
     database_options_.slow_query_threshold = threshold.value_or(std::chrono::milliseconds(0));
   }
   if (const std::string text = variable("SKERRY_DATABASE_CONNECTIONS").value_or(""); !text.empty()) {
     const std::uint16_t connections = parse_number<std::uint16_t>(text).value_or(0);
-    if (connections == 0)
-      refuse(Error::invalid_argument("SKERRY_DATABASE_CONNECTIONS: expected 1 to 65535, got '{}'", text));
+    if (connections == 0) refuse(Error::invalid_argument("SKERRY_DATABASE_CONNECTIONS: expected 1 to 65535"));
     database_options_.postgres.max_connections = std::max<std::size_t>(connections, 1);
   }
   if (options_.shed_load) {
@@ -231,8 +229,7 @@ void ServiceState::read_options(const std::vector<std::string>& arguments) {
     if (const Result<std::chrono::milliseconds> given = parse_drain_delay(text)) {
       *timeout = *given;
     } else {
-      refuse(Error::invalid_argument("{}: expected a duration such as 30s, at most {}m, got '{}'", name,
-                                     kMaxDrainDelay.count(), text));
+      refuse(Error::invalid_argument("{}: expected a duration such as 30s, at most {}m", name, kMaxDrainDelay.count()));
     }
   }
 }
@@ -244,7 +241,7 @@ void ServiceState::read_message_limit() {
   const std::int32_t bytes = parse_number<std::int32_t>(text).value_or(0);
   if (bytes <= 0)
     return refuse(Error::invalid_argument(
-        "SKERRY_GRPC_MAX_MESSAGE_BYTES: expected a number of bytes below 2 GiB, such as 67108864, got '{}'", text));
+        "SKERRY_GRPC_MAX_MESSAGE_BYTES: expected a number of bytes below 2 GiB, such as 67108864"));
   grpc_options_.receive_message_bytes_max = static_cast<std::size_t>(bytes);
 }
 
