@@ -194,7 +194,9 @@ Result<std::string> read_decimal_text(const JsonPlace& place) {
 Result<std::size_t> read_tag(const JsonPlace& place, std::span<const JsonTag> tags, bool is_open) {
   const std::string_view key = tags.front().key;
   JsonNode found;
-  if (auto others = find_members(place, {&key, 1}, {&found, 1}); !others) return fail(std::move(others));
+  const Result<dom::object> object = read_object(place);
+  if (!object) return fail(object.error());
+  if (dom::element tag; !object->at_key(key).get(tag)) found = node_of(tag);
   if (!found) return fail(missing_field(place, key));
   std::string_view value;
   if (!element_of(found).get(value)) {
@@ -261,8 +263,8 @@ Result<bool> find_members(const JsonPlace& place, std::span<const std::string_vi
     }
     if (next < keys.size()) {
       found[next++] = node_of(member.value);
-    } else {
-      others = true;
+    } else if (!std::exchange(others, true) && reads_stored_data(place.options)) {
+      reading_of(place).unknown_keys.emplace(place.value.index, member.key);
     }
   }
   return others;
@@ -271,7 +273,16 @@ Result<bool> find_members(const JsonPlace& place, std::span<const std::string_vi
 void read_document(const JsonPlace& place, json::value& out) { out = document_of(element_of(place.value)); }
 
 Error missing_field(const JsonPlace& place, std::string_view key) {
-  return field_error(path_of(place.member(key, place.value)), "this field is required");
+  const std::string path = path_of(place.member(key, place.value));
+  const auto& unknown_keys = reading_of(place).unknown_keys;
+  const auto unknown = unknown_keys.find(place.value.index);
+  if (unknown == unknown_keys.end()) return field_error(path, "this field is required");
+  const std::string other = shown(json::string(unknown->second));
+  return field_error(path, fmt::format("the stored object lacks this field, but has the unknown key {0}; if the member "
+                                       "was renamed, give it the rule key({0}), and otherwise a default",
+                                       other))
+      .with_detail("unknown_key", other)
+      .as_server_fault();
 }
 
 Error invalid_at(const JsonPlace& place, std::string_view problem) { return field_error(path_of(place), problem); }
@@ -300,7 +311,11 @@ bool add_error(const JsonPlace& place, Result<>& all, const Error& error) {
 }
 
 bool checks_rules(const JsonPlace& place) { return place.options.check_rules; }
-bool checks_members(const JsonPlace& place) { return place.options.check_rules && place.options.require_members; }
+
+// Stored data may be older than a member. But beside an unknown key, the member may have had another name.
+bool checks_members(const JsonPlace& place) {
+  return !reads_stored_data(place.options) || reading_of(place).unknown_keys.contains(place.value.index);
+}
 
 Result<> read_constrained(const JsonPlace& place, const Constraints& limits, const TextPattern* pattern,
                           JsonVisitor read) {

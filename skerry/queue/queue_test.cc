@@ -7,6 +7,15 @@
 #include <google/protobuf/wrappers.pb.h>
 #include <gtest/gtest.h>
 
+// Outside the namespace skerry, whose structs may lack any member.
+namespace stored_task {
+struct Charge {
+  std::string card;
+  std::int64_t deposit;
+};
+BOOST_DESCRIBE_STRUCT(Charge, (), (card, deposit))
+}  // namespace stored_task
+
 namespace skerry::queue::queue_test {
 
 struct Email {
@@ -25,6 +34,11 @@ TEST(QueueDecode, accepts_a_task_that_the_type_knows_in_part_or_that_is_empty) {
   EXPECT_TRUE(Queue<google::protobuf::Empty>::decode("\x10\x01").has_value());
   EXPECT_TRUE(Queue<google::protobuf::StringValue>::decode("\x10\x01\x0a\x01x").has_value());
   EXPECT_TRUE(Queue<google::protobuf::StringValue>::decode("").has_value());
+}
+
+TEST(QueueDecode, refuses_a_task_whose_member_has_another_name) {
+  const auto charge = Queue<stored_task::Charge>::decode(R"({"card":"c","cents":7})");
+  EXPECT_TRUE(!charge && charge.error().code() == Code::kInvalidArgument);
 }
 
 TEST(QueueDecode, refuses_a_task_that_would_run_as_an_empty_one) {

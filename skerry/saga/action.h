@@ -7,7 +7,9 @@
 #include <concepts>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -113,10 +115,16 @@ struct AnyDefinition {
   std::string id_attribute = {};
 };
 
+/// Marks the error of data that does not fit the saga's type, and recognizes it.
+Error unreadable_data(Error error);
+bool is_unreadable_data(const Error& error);
+/// Adds to the object `changed` the members of `stored` whose keys are not `known`, which another version may need.
+std::string with_unknown_members(std::string changed, std::string_view stored, std::span<const std::string_view> known);
+
 template <class T>
 Result<T> read_data(const std::string& data) {
   Result<T> read = parse_json<T>(data, {.require_members = false});
-  if (!read) return fail(std::move(read).error().annotate("the saga's data"));
+  if (!read) return fail(unreadable_data(std::move(read).error()));
   return read;
 }
 
@@ -128,7 +136,11 @@ Change make_change(std::function<void(T&)> change) {
     if (!read) return fail(std::move(read));
     change(*read);
     const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kStorage);
-    return to_json(*read);
+    if constexpr (skerry::internal::DescribedStruct<T> && !skerry::internal::Converted<T>) {
+      return with_unknown_members(to_json(*read), data, skerry::internal::object_keys<T>());
+    } else {
+      return to_json(*read);
+    }
   };
 }
 

@@ -3,7 +3,17 @@
 
 #include <algorithm>
 
+#include "skerry/async/race.h"
 #include "skerry/saga/testing/runner.h"
+
+// Outside the namespace skerry, whose structs may lack any member.
+namespace stored_saga {
+struct Charge {
+  std::string card;
+  std::int64_t deposit;
+};
+BOOST_DESCRIBE_STRUCT(Charge, (), (card, deposit))
+}  // namespace stored_saga
 
 namespace skerry::saga {
 namespace {
@@ -34,6 +44,37 @@ TEST_F(RunnerCalls, runs_every_step_once_and_reports_outcome_in_transaction) {
     EXPECT_EQ(shop.calls()[1], "o1/charge");
     const auto told = co_await ends(db);
     EXPECT_EQ(told, Strings{"o1 completed "});
+  });
+}
+
+TEST_F(RunnerCalls, data_with_a_renamed_member_is_stuck_unchanged_and_an_update_keeps_unknown_members) {
+  using stored_saga::Charge;
+  Definition<Charge> definition("charge", 1);
+  definition.step("take")
+      .run([](Call<Charge>& call) -> Task<> {
+        EXPECT_EQ(call.data.deposit, 7);
+        call.update([](Charge& charge) { charge.card = "used"; });
+        co_return;
+      })
+      .retry(kFastRetry);
+  run([&]() -> Task<> {
+    const auto db = co_await open();
+    Runner runner(*db);
+    co_await runner.create_tables();
+    co_await runner.add(definition);
+    const Charge charge{"c", 7};
+    const std::string renamed = R"({"card":"c","cents":7})", newer = R"({"card":"c","fee":[1],"deposit":7})";
+    for (const char* id : {"renamed", "newer"})
+      co_await db->transaction([&](sql::Transaction& tx) { return runner.start(tx, "charge", id, charge); });
+    co_await db->execute("update skerry_saga set data = ? where id = 'renamed'", renamed);
+    co_await db->execute("update skerry_saga set data = ? where id = 'newer'", newer);
+    const auto both_rest = [&]() -> Task<> {
+      co_await until(*db, runner, "renamed", State::kStuck);
+      co_await until(*db, runner, "newer", State::kCompleted);
+    };
+    co_await race(runner.run(), both_rest());
+    const Strings stored = co_await db->query<std::string>("select data from skerry_saga order by id");
+    EXPECT_EQ(stored, (Strings{R"({"card":"used","deposit":7,"fee":[1]})", renamed}));
   });
 }
 

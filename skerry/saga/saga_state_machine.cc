@@ -65,7 +65,7 @@ class Machine {
   // Outcomes of commands and calls.
   bool done(std::size_t step);
   bool refused(std::size_t step, const std::string& reason);
-  bool failed(std::size_t step, const std::string& reason);
+  bool failed(std::size_t step, const std::string& reason, bool sticks = false);
   bool compensated(std::size_t step, int round);
   bool compensation_refused(std::size_t step, int round, const std::string& reason);
   bool compensation_failed(std::size_t step, int round, const std::string& reason);
@@ -128,7 +128,8 @@ bool Machine::handle(const SagaEvent& event) {
     case EventKind::kRefused:
       return run ? refused(event.step, event.reason) : compensation_refused(event.step, event.round, event.reason);
     case EventKind::kFailed:
-      return run ? failed(event.step, event.reason) : compensation_failed(event.step, event.round, event.reason);
+      return run ? failed(event.step, event.reason, event.sticks)
+                 : compensation_failed(event.step, event.round, event.reason);
     case EventKind::kTimer:
       return fire_timers();
     case EventKind::kClaim:
@@ -178,7 +179,7 @@ bool Machine::refused(std::size_t step, const std::string& reason) {
   return true;
 }
 
-bool Machine::failed(std::size_t step, const std::string& reason) {
+bool Machine::failed(std::size_t step, const std::string& reason, bool sticks) {
   if (at(step).state != StepState::kRunning) return false;
   at(step).uncertain = true;
   at(step).error = reason;
@@ -188,7 +189,7 @@ bool Machine::failed(std::size_t step, const std::string& reason) {
     return true;
   }
   set(step, StepState::kFailed);
-  if (plan.when_exhausted == WhenExhausted::kCompensate) turn_round(reason);
+  if (plan.when_exhausted == WhenExhausted::kCompensate && !sticks) turn_round(reason);
   return true;
 }
 

@@ -50,6 +50,8 @@ struct SagaEvent {
   int round = 0;
   /// Used by kRefused, kFailed and kCancel.
   std::string reason = {};
+  /// With kFailed: the step cannot run in this program, so its last attempt leaves the saga stuck.
+  bool sticks = false;
 };
 
 struct Effect {

@@ -28,6 +28,8 @@ struct Codec<Json<T>> {
     if (!text) return fail(std::move(text));
     auto parsed = parse_json<T>(*text, {.check_rules = false});
     if (!parsed) {
+      // Other messages may quote a value.
+      if (!parsed.error().detail("unknown_key").empty()) return fail(internal::undecodable(parsed.error()));
       return fail(Error::internal("the JSON does not match the C++ type at \"{}\"", parsed.error().detail("field")));
     }
     return Json<T>{*std::move(parsed)};

@@ -6,6 +6,15 @@
 #include "skerry/sql/json.h"
 #include "skerry/sql/testing/helpers.h"
 
+// Outside the namespace skerry, whose structs may lack any member.
+namespace stored_column {
+struct Charge {
+  std::string card;
+  std::int64_t deposit;
+};
+BOOST_DESCRIBE_STRUCT(Charge, (), (card, deposit))
+}  // namespace stored_column
+
 namespace skerry::sql::mapping_test {
 
 enum class Species : std::uint8_t { kCat, kUndescribed };
@@ -53,6 +62,15 @@ TEST_F(SqlMapping, what_could_not_be_read_back_is_not_stored) {
     co_await expect_refused(db.execute(kInsert, Json<std::string>("\xE9")), Code::kInvalidArgument, "UTF-8");
     co_await expect_equal(db.one<int>("select count(*) from notes where v <> ?", "caf\xE9"), 0);
     co_await db.execute("insert into notes values (:id)", named(Animal()));
+  });
+}
+
+TEST_F(SqlMapping, a_json_column_refuses_a_renamed_member_but_not_an_added_one) {
+  with_notes([](Database& db) -> Task<> {
+    using Column = Json<stored_column::Charge>;
+    co_await expect_refused(db.one<Column>(R"(select '{"card":"c","cents":7}')"), Code::kInternal, R"(key("cents"))");
+    const Column older = co_await db.exactly_one<Column>(R"(select '{"card":"c"}')");
+    EXPECT_EQ(older.value.deposit, 0);
   });
 }
 

@@ -91,6 +91,41 @@ TEST_F(MappingFaults, stored_data_and_skerrys_own_structs_may_lack_members) {
   EXPECT_TRUE(parse_json<mapping_faults_test::OwnRecord>("{}"));
 }
 
+struct Charge {
+  std::string card;
+  std::int64_t deposit;
+  static constexpr auto kJsonTag = JsonTag("charge");
+};
+BOOST_DESCRIBE_STRUCT(Charge, (), (card, deposit))
+
+struct RenamedCharge {
+  std::int64_t deposit;
+  int added = 0;
+  static constexpr auto kRules = rules(field(&RenamedCharge::deposit).key("cents"));
+};
+BOOST_DESCRIBE_STRUCT(RenamedCharge, (), (deposit, added))
+
+TEST_F(MappingFaults, a_stored_member_with_another_name_is_refused) {
+  using Charges = std::vector<Charge>;
+  for (const JsonOptions& stored : {JsonOptions{.require_members = false}, JsonOptions{.check_rules = false}}) {
+    // From an older and from a newer version.
+    EXPECT_TRUE(parse_json<Charges>(R"([{"card":"c","deposit":7,"new":1},{"type":"charge","card":"c"}])", stored));
+    EXPECT_TRUE(parse_json<Bare<Charge>>(R"({"new":1,"v":{"card":"c"}})", stored));
+    const Result<Charges> renamed = parse_json<Charges>(R"([{"card":"c","cents":7}])", stored);
+    ASSERT_FALSE(renamed);
+    EXPECT_EQ(renamed.error().detail("field"), "[0].deposit");
+    EXPECT_TRUE(renamed.error().message().contains(R"(key("cents"))")) << renamed.error().message();
+    EXPECT_EQ(parse_json<RenamedCharge>(R"({"card":"c","cents":7})", stored).value().deposit, 7);
+  }
+}
+
+TEST_F(MappingFaults, no_client_is_blamed_for_stored_data) {
+  for (const char* text : {"{", R"({"v":"private"})"}) {
+    EXPECT_TRUE(parse_json<Bare<int>>(text, {.require_members = false}).error().is_server_fault());
+    EXPECT_FALSE(parse_json<Bare<int>>(text).error().has_private_message());
+  }
+}
+
 TEST_F(MappingFaults, what_could_not_be_read_back_is_not_written) {
   EXPECT_THROW(to_json(Bare<Date>{}), std::logic_error);
   EXPECT_THROW(to_json(std::chrono::year(2027) / 2 / 31), std::logic_error);

@@ -7,8 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "skerry/base/json.h"
-
 namespace skerry::internal {
 namespace {
 
@@ -82,7 +80,8 @@ bool is_acceptable(const dom::element& value, std::size_t depth_left) {
 
 Result<> read_root(dom::element root, std::string_view text, const JsonOptions& options, JsonVisitor read) {
   NumberTexts numbers(text, root);
-  return read({.value = node_of(root), .options = options, .numbers = text.empty() ? nullptr : &numbers});
+  const JsonReading reading{options};
+  return read({.value = node_of(root), .options = reading, .numbers = text.empty() ? nullptr : &numbers});
 }
 
 Result<> read_parsed(const boost::json::value& document, std::string_view text, const JsonOptions& options,
@@ -93,6 +92,26 @@ Result<> read_parsed(const boost::json::value& document, std::string_view text, 
     return fail(Error::invalid_argument("not a JSON document: {}", simdjson::error_message(error)));
   }
   return read_root(root, text, options, read);
+}
+
+Result<> read_text(std::string_view text, const JsonOptions& options, JsonVisitor read) {
+  if (!text.empty() && text.size() <= options.bytes_max) {
+    BorrowedParser parser;
+    dom::element root;
+    if (!parser.parse(text, root) && is_acceptable(root, options.depth_max)) {
+      return read_root(root, text, options, read);
+    }
+  }
+  // Slower, but reports the error position and parses integers beyond 64 bits as doubles.
+  auto document = parse_json_value(text, options);
+  if (!document) return fail(std::move(document));
+  return read_parsed(*document, text, options, read);
+}
+
+// No client is to blame for stored data, or may see the value that the error quotes.
+Result<> with_blame(Result<> read, const JsonOptions& options) {
+  if (read || !reads_stored_data(options)) return read;
+  return fail(std::move(read).error().as_server_fault());
 }
 
 }  // namespace
@@ -155,21 +174,11 @@ boost::json::value document_of(const dom::element& element) {
 }
 
 Result<> parse_and_read(std::string_view text, const JsonOptions& options, JsonVisitor read) {
-  if (!text.empty() && text.size() <= options.bytes_max) {
-    BorrowedParser parser;
-    dom::element root;
-    if (!parser.parse(text, root) && is_acceptable(root, options.depth_max)) {
-      return read_root(root, text, options, read);
-    }
-  }
-  // Slower, but reports the error position and parses integers beyond 64 bits as doubles.
-  auto document = parse_json_value(text, options);
-  if (!document) return fail(std::move(document));
-  return read_parsed(*document, text, options, read);
+  return with_blame(read_text(text, options, read), options);
 }
 
 Result<> read_from_document(const boost::json::value& document, const JsonOptions& options, JsonVisitor read) {
-  return read_parsed(document, {}, options, read);
+  return with_blame(read_parsed(document, {}, options, read), options);
 }
 
 }  // namespace skerry::internal

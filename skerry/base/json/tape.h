@@ -9,11 +9,12 @@
 
 #include <bit>
 #include <cstddef>
+#include <map>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "skerry/base/json_mapping.h"
+#include "skerry/base/json.h"
 
 namespace skerry::internal {
 
@@ -22,6 +23,17 @@ inline JsonNode node_of(const simdjson::dom::element& element) { return std::bit
 
 /// Returns a copy that does not refer to the input text.
 boost::json::value document_of(const simdjson::dom::element& element);
+
+/// Whether the options are those for stored data, which may be older or newer than its struct.
+inline bool reads_stored_data(const JsonOptions& options) { return !options.check_rules || !options.require_members; }
+
+/// What JsonPlace::options refers to: the caller's options, and what the read has found out so far.
+struct JsonReading : JsonOptions {
+  /// In stored data, the first key of each object that its struct does not know, by the object's position on the tape.
+  mutable std::map<std::size_t, std::string_view> unknown_keys = {};
+};
+
+inline const JsonReading& reading_of(const JsonPlace& place) { return static_cast<const JsonReading&>(place.options); }
 
 /// The numbers of a document as they were written, which the tape does not keep. The first call scans the text.
 class NumberTexts {

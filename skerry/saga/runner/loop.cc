@@ -205,7 +205,9 @@ Task<> RunnerLoop::make_call(PendingCall call) {
   Result<Change> made = co_await attempt(call).result();
   SagaEvent event{.kind = EventKind::kDone, .step = call.step, .round = call.input.key.round};
   if (!made) {
-    const bool refused = call.actions().refuses(made.error());
+    // Unreadable data is no reason to undo a saga. The attempts give another version its chance, and then an operator.
+    event.sticks = is_unreadable_data(made.error());
+    const bool refused = event.sticks ? call.input.key.compensates() : call.actions().refuses(made.error());
     event.kind = refused ? EventKind::kRefused : EventKind::kFailed;
     event.reason = made.error().message();
   }
