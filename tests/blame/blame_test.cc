@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "skerry/async/runtime.h"
+#include "skerry/disk/temporary_directory.h"
 #include "skerry/etcd/errors.h"
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/http/http_error.h"
@@ -54,6 +55,11 @@ const std::map<std::string, int> kShortList{
     {"postgres 22021", 400},
     {"mysql 1300", 400},
     {"mysql 3854", 400},
+    // Text that its column or index cannot hold.
+    {"postgres 22001", 400},
+    {"postgres 22P05", 400},
+    {"postgres long key", 400},
+    {"mysql 1406", 400},
     // A missing value.
     {"redis null", 404},
     // An event that is too large.
@@ -108,14 +114,16 @@ void add_databases(Cases& cases) {
   constexpr std::string_view kDigits = "0123456789ABCDFHLPVXZ";
   for (const char first : kDigits) {
     for (const char second : kDigits) {
-      for (const char* rest :
-           {"000", "001", "002", "003", "00H", "012", "014", "021", "502", "503", "505", "514", "P01", "P02", "P03"}) {
+      for (const char* rest : {"000", "001", "002", "003", "00H", "012", "014", "021", "502", "503", "505", "514",
+                               "P01", "P02", "P03", "P05"}) {
         const std::string state = fmt::format("{}{}{}", first, second, rest);
         const std::string fields = fmt::format("C{0}{1}Msecret{1}{1}", state, '\0');
         cases.add("postgres", state, marked(sql::internal::postgres::statement_error(fields)));
       }
     }
   }
+  const std::string long_key = fmt::format("C54000{0}Msecret{0}R_bt_check_third_page{0}{0}", '\0');
+  cases.add("postgres", "long key", marked(sql::internal::postgres::statement_error(long_key)));
   for (int number = 1000; number < 4200; ++number) {
     for (const std::string_view state : {"23000", "22000", "40001", "45000", "HY000"}) {
       // The server sends a listed error with one state.
@@ -203,6 +211,23 @@ TEST_F(Blame, a_handler_blames_its_client_only_for_the_short_list) {
     const std::string seen = response.body.bytes() + called.message() + std::string(called.detail("reason"));
     EXPECT_FALSE(seen.contains("secret") || seen.contains("OVERLOADED")) << one.name << ": " << seen;
   }
+}
+
+TEST_F(Blame, only_a_shortage_of_the_database_asks_the_client_to_try_again) {
+  testing::TestService service("blame", [](Service& app) {
+    app.post("/state/{state}", [](http::Request request) -> Task<> {
+      const std::string fields = fmt::format("C{0}{1}Msecret{1}{1}", request.param("state"), '\0');
+      co_await sql::internal::marked(sql::internal::postgres::statement_error(fields));
+    });
+    app.post("/rows", []() -> Task<> {
+      const disk::TemporaryDirectory folder;
+      const auto db = co_await sql::Database::open({.path = folder.path("rows.db"), .max_rows = 1});
+      co_await db->query("select 1 union all select 2");
+    });
+  });
+  EXPECT_EQ(service.post("/state/53100").status, 503);
+  for (const char* path : {"/state/54000", "/state/54001", "/state/2200H", "/rows"})
+    EXPECT_EQ(service.post(path).status, 500) << path;
 }
 
 TEST_F(Blame, an_overload_and_an_oversized_answer_over_grpc_are_the_fault_of_the_caller) {

@@ -10,6 +10,7 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/field_errors.h"
+#include "skerry/base/internal/fixed_limit.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/outside_hosts.h"
 #include "skerry/resilience/internal/token_bucket.h"
@@ -33,6 +34,7 @@ Code code_for_client(const Error& error) {
     return is_temporary ? Code::kUnavailable : Code::kInternal;
   }
   if (!error.is_server_fault() || http_status(code) >= 500 || code == Code::kCancelled) return code;
+  if (skerry::internal::is_fixed_limit(error)) return Code::kInternal;
   return code == Code::kResourceExhausted || code == Code::kAborted ? Code::kUnavailable : Code::kInternal;
 }
 

@@ -5,6 +5,8 @@
 #include <array>
 #include <string_view>
 
+#include "skerry/base/internal/fixed_limit.h"
+
 namespace skerry::sql::internal {
 namespace {
 
@@ -24,7 +26,18 @@ constexpr auto kClientsErrors = std::to_array<std::pair<std::string_view, std::s
     {"sqlstate", "22021"},
     {"mysql", "1300"},
     {"mysql", "3854"},
+    // Text that its column cannot hold: too long, or with a character such as \u0000 in jsonb.
+    {"sqlstate", "22001"},
+    {"sqlstate", "22P05"},
+    {"mysql", "1406"},
 });
+
+// The work exceeds a limit of the engine, and will do so again.
+bool exceeds_engine(const Error& error) {
+  const std::string_view sqlstate = error.detail("sqlstate");
+  return sqlstate.starts_with("54") || sqlstate == "2200H" || error.detail("sqlite").contains("too big") ||
+         error.detail("mysql") == "1390";
+}
 
 }  // namespace
 
@@ -33,7 +46,10 @@ Error marked(Error error) {
   const Code code = error.code();
   const bool is_out_of_time = code == Code::kCancelled || code == Code::kDeadlineExceeded;
   const auto matches = [&](const auto& known) { return error.detail(known.first) == known.second; };
-  const bool is_clients = code == Code::kAlreadyExists || std::ranges::any_of(kClientsErrors, matches);
+  if (code == Code::kResourceExhausted && exceeds_engine(error))
+    error = skerry::internal::as_fixed_limit(std::move(error));
+  const bool is_long_key = code == Code::kInvalidArgument && error.detail("sqlstate") == "54000";
+  const bool is_clients = code == Code::kAlreadyExists || is_long_key || std::ranges::any_of(kClientsErrors, matches);
   return is_clients || is_out_of_time ? std::move(error).with_private_message() : std::move(error).as_server_fault();
 }
 

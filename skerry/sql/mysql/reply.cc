@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/mysql/reply.h"
 
+#include "skerry/base/internal/fixed_limit.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/tokens.h"
@@ -80,8 +81,8 @@ Result<> Reply::take(std::string_view packet) {
     new_names_.reset();
     if (std::exchange(has_result_set_, true) && keeps_rows_) {
       if (result_.result_sets.size() > max_rows_)
-        return fail(
-            Error::resource_exhausted("the procedure returns too many results; raise DatabaseOptions::max_rows"));
+        return fail(skerry::internal::limit_exceeded(
+            "the procedure returns too many results; raise DatabaseOptions::max_rows"));
       if (result_.result_sets.empty()) result_.result_sets.push_back(result_.rows);
       result_.result_sets.emplace_back();
     }
@@ -149,8 +150,8 @@ void Reply::take_eof(FieldReader& fields) {
 Result<> Reply::take_row(FieldReader& fields) {
   if (!keeps_rows_) return {};
   if (result_.rows.size() == max_rows_) {
-    return fail(Error::resource_exhausted("the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows",
-                                          max_rows_));
+    return fail(skerry::internal::limit_exceeded(
+        "the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows", max_rows_));
   }
   std::vector<Value> row = (command_ == Command::kQuery ? read_text_row : read_binary_row)(fields, statement_->types);
   if (fields.failed()) return fail(malformed_reply());

@@ -12,6 +12,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/byte_order.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/fixed_limit.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/streams.h"
@@ -80,7 +81,7 @@ Result<> refuse_wrong_result(std::span<const Row> warnings, bool checks_conversi
     const int code = warning.get<int>("code").value_or(0);
     if (code == kCutAggregate || code == kOversizedValue) {
       return fail(
-          Error::resource_exhausted(
+          skerry::internal::limit_exceeded(
               "a computed value is too long; shorten it or raise the server's max_allowed_packet (MySQL warning {})",
               code)
               .with_detail("mysql", std::to_string(code))
@@ -491,8 +492,8 @@ Task<> Session::exchange(Timeout timeout) {
   if (last_bytes >= max_payload_bytes_ || skerry::internal::Fiber::current()->cancelled()) {
     clear_buffer(output_);
     co_await skerry::internal::EndIfCancelled();
-    co_await Error::resource_exhausted("the statement has {} bytes; raise the server's max_allowed_packet ({})",
-                                       last_bytes, max_payload_bytes_);
+    co_await skerry::internal::limit_exceeded("the statement has {} bytes; raise the server's max_allowed_packet ({})",
+                                              last_bytes, max_payload_bytes_);
   }
   output_ += closings_;
   closings_.clear();

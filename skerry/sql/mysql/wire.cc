@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "skerry/base/byte_order.h"
+#include "skerry/base/internal/fixed_limit.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/typed_value.h"
@@ -84,7 +85,7 @@ std::uint64_t FieldReader::length() {
 std::string_view FieldReader::until_nul() { return take_until(rest_, '\0'); }
 
 Result<std::span<char>> PacketBuffer::space() {
-  if (unfinished_.size() > kMaxPayloadBytes) return fail(Error::resource_exhausted("a row exceeds 1 GiB"));
+  if (unfinished_.size() > kMaxPayloadBytes) return fail(skerry::internal::limit_exceeded("a row exceeds 1 GiB"));
   if (begin_ > 0) std::copy(bytes_.data() + begin_, bytes_.data() + end_, bytes_.data());
   end_ -= std::exchange(begin_, 0);
   if (bytes_.size() - end_ < kMinReadBytes) bytes_.resize(2 * end_ + kMinReadBytes);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
@@ -60,6 +61,10 @@ bool has_fraction(const Value& argument) {
 bool stores_time_of_day(const Value& argument, ParameterPlace at) {
   return at.place == Place::kStored && !at.is_cast && type_of(argument).kind == Kind::kTimestamp &&
          has_fraction(argument);
+}
+
+bool stores_fine_number(const Value& argument, ParameterPlace at) {
+  return at.place == Place::kStored && !at.is_cast && !at.is_arithmetic && is_too_fine_for_real(argument);
 }
 
 // Of a double or a Decimal, also one such as 500.00.
@@ -186,6 +191,30 @@ std::string as_intervals(std::string_view text, ArgumentType type) {
 
 }  // namespace
 
+// The server sends the shortest text of a real, so 0.1 survives. It refuses what is out of range.
+bool is_too_fine_for_real(const Value& argument) {
+  const auto* number = std::get_if<double>(&argument);
+  if (number == nullptr || !(std::abs(*number) <= static_cast<double>(std::numeric_limits<float>::max()))) return false;
+  const auto real = static_cast<float>(*number);
+  return static_cast<double>(real) != *number && parse_number<double>(fmt::format("{}", real)) != *number;
+}
+
+Error rounded_by_real(std::size_t index, std::string_view statement) {
+  return {Code::kInvalidArgument,
+          argument_problem(index,
+                           "has more digits than a real column keeps; declare the column as double precision, or pass "
+                           "a float",
+                           statement)};
+}
+
+Result<> check_reals(const StatementText& text, std::span<const Value> arguments, const TypeList& types) {
+  for (std::size_t i = 0; i < std::min({arguments.size(), types.size(), text.places.size()}); ++i) {
+    if (TypeOid{types[i]} == TypeOid::kFloat4 && stores_fine_number(arguments[i], text.places[i]))
+      return fail(rounded_by_real(i, text.sql));
+  }
+  return {};
+}
+
 bool has_several_forms(const Value& argument) {
   const Kind kind = type_of(argument).kind;
   return kind == Kind::kBool || kind == Kind::kDuration || has_backslash(argument);
@@ -195,13 +224,16 @@ std::string type_signature(const StatementText& text, std::span<const Value> arg
   std::string signature;
   if (arguments.size() != text.places.size()) return signature;
   if (std::ranges::any_of(arguments, has_backslash)) signature = "backslash ";
+  bool may_be_rounded = false;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
+    may_be_rounded = may_be_rounded || stores_fine_number(arguments[i], text.places[i]);
     const TypeOid type = open_type(arguments[i], text.places[i]);
     if (type != TypeOid::kNone) signature += fmt::format("{}:{} ", i, std::to_underlying(type));
     if (type != TypeOid::kNone && has_fraction(arguments[i])) signature += "fraction ";
     if (type != TypeOid::kNone && whole_value(arguments[i])) signature += "whole ";
     if (stores_time_of_day(arguments[i], text.places[i])) signature += fmt::format("{}:time ", i);
   }
+  if (may_be_rounded) signature += "fine ";
   return signature;
 }
 

@@ -36,6 +36,12 @@ Task<TypePlan> plan_types(const StatementText* text, std::span<const Value> argu
 /// Says which argument may lose its meaning as a parameter of these types, or is empty.
 std::string find_hazard(const StatementText& text, std::span<const Value> arguments, const TypeList& types);
 
+/// Whether the argument is a double that would come back from a `real` as another number.
+bool is_too_fine_for_real(const Value& argument);
+Error rounded_by_real(std::size_t index, std::string_view statement);
+/// Refuses such an argument for a `real` column, unless a cast asks for the rounding. Types may be missing.
+Result<> check_reals(const StatementText& text, std::span<const Value> arguments, const TypeList& types);
+
 /// Whether the form of the argument depends on the type of its parameter.
 bool has_several_forms(const Value& argument);
 /// The plain values for parameters of these types, or nothing if the arguments are plain. Types may be missing.

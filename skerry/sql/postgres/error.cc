@@ -36,6 +36,13 @@ Code code_of_sqlstate(std::string_view sqlstate) {
   return Code::kInternal;
 }
 
+// The SQLSTATE also stands for limits that no client reaches, and the message may be translated.
+bool is_too_long_for_index(std::string_view body) {
+  const std::string_view routine = read_error_field(body, 'R');
+  return read_error_field(body, 'C') == "54000" &&
+         (routine == "_bt_check_third_page" || routine.starts_with("index_form_tuple"));
+}
+
 // A data exception quotes the offending value, and messages end up in logs and spans.
 std::string without_quoted_text(std::string message) {
   const std::size_t first = message.find('"');
@@ -51,7 +58,8 @@ Error statement_error(std::string_view body) {
   std::string message(read_error_field(body, 'M'));
   if (sqlstate.empty()) return Error::internal("PostgreSQL: {}", message);
   if (sqlstate.starts_with("22")) message = without_quoted_text(std::move(message));
-  Error error = Error::make(code_of_sqlstate(sqlstate), "{} (SQLSTATE {})", message, sqlstate);
+  const Code kind = is_too_long_for_index(body) ? Code::kInvalidArgument : code_of_sqlstate(sqlstate);
+  Error error = Error::make(kind, "{} (SQLSTATE {})", message, sqlstate);
   for (const auto& [name, code] : {std::pair{"sqlstate", 'C'}, {"constraint", 'n'}, {"table", 't'}, {"column", 'c'}}) {
     const std::string_view value = read_error_field(body, code);
     if (!value.empty()) error = std::move(error).with_detail(name, std::string(value));

@@ -383,10 +383,15 @@ Task<TypeList> PostgresTurn::column_types(std::string target, std::size_t count)
 Task<std::int64_t> PostgresTurn::copy_rows(std::string target, std::vector<std::vector<Value>> rows) {
   TypeList types;
   const auto has_time = [](const Value& one) { return type_of(one).kind == Kind::kTimestamp && !is_midnight(one); };
-  const auto needs_type = [&](const Value& one) { return has_several_forms(one) || has_time(one); };
+  const auto needs_type = [&](const Value& one) {
+    return has_several_forms(one) || has_time(one) || is_too_fine_for_real(one);
+  };
   if (std::ranges::any_of(rows, [&](const auto& row) { return std::ranges::any_of(row, needs_type); }))
     types = co_await column_types(target, rows[0].size());
   for (std::size_t i = 0; i < types.size(); ++i) {
+    if (TypeOid{types[i]} == TypeOid::kFloat4 &&
+        std::ranges::any_of(rows, [&](const auto& row) { return is_too_fine_for_real(row[i]); }))
+      co_return rounded_by_real(i, "copy " + target);
     if (TypeOid{types[i]} != TypeOid::kDate ||
         std::ranges::none_of(rows, [&](const auto& row) { return has_time(row[i]); }))
       continue;

@@ -11,6 +11,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/fixed_limit.h"
 #include "skerry/net/internal/host_network.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/simulated_servers.h"
@@ -74,7 +75,8 @@ Result<> check_arguments(const StatementText& text, std::span<const Value> argum
     }
   }
   if (arguments.size() > kMaxArguments || bytes > kMaxArgumentBytes) {
-    return fail(Error::resource_exhausted("a statement is limited to 65,535 arguments and 1 GiB; use copy_rows()"));
+    return fail(
+        skerry::internal::limit_exceeded("a statement is limited to 65,535 arguments and 1 GiB; use copy_rows()"));
   }
   return {};
 }
@@ -347,6 +349,11 @@ Result<> Session::start_request() {
 Result<> Session::send_queue() {
   for (const Request& request : queue_) {
     if (Result<> valid = check_arguments(request.statement->text, request.arguments); !valid) return valid;
+    if (Result<> exact = check_reals(request.statement->text, request.arguments, request.statement->plan.actual);
+        !exact) {
+      invalidate_statements();  // the column may get another type
+      return exact;
+    }
   }
   if (Result<> started = start_request(); !started) return started;
   partly_read_ = false;  // the reply will cause an edge
@@ -514,8 +521,8 @@ Result<> Session::take_shape(const Request& request, std::string_view body) {
 Result<> Session::take_row(Request& request, std::string_view body) {
   if (request.result == nullptr) return {};
   if (request.taker != nullptr ? request.rows++ == max_rows_ : request.result->rows.size() == max_rows_) {
-    error_ = Error::resource_exhausted("the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows",
-                                       max_rows_);
+    error_ = skerry::internal::limit_exceeded(
+        "the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows", max_rows_);
     // The statements behind this one still need their answers, so its other rows are read and dropped.
     if (later_syncs_ == 0) return fail(*std::exchange(error_, std::nullopt));
     on_excess_();

@@ -12,6 +12,7 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/fixed_limit.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/hazard.h"
@@ -516,7 +517,7 @@ Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
     if (statement == script_statement_) continue;
     if (columns == nullptr) columns = columns_of(statement);
     if (answer.rows.size() == options_.max_rows) {
-      return fail(Error::resource_exhausted(
+      return fail(skerry::internal::limit_exceeded(
           "the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows", options_.max_rows));
     }
     answer.rows.push_back(read_row(statement, columns));

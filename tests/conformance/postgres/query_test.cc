@@ -659,6 +659,42 @@ TEST_F(Postgres, an_argument_that_its_parameter_type_changes_is_reported_once) {
   });
 }
 
+TEST_F(Postgres, text_that_cannot_be_stored_is_the_clients_fault) {
+  Database& db = open();
+  psql("create table x (k text unique, short varchar(2), j jsonb, n smallint)");
+  // Random, because the server compresses a key. It has two limits.
+  for (const std::size_t size : {4'000U, 20'000U}) {
+    std::string key;
+    while (key.size() < size) key += Uuid::random().to_string();
+    EXPECT_EQ(mark_of(expect_error(Code::kInvalidArgument, db.execute("insert into x (k) values (?)", key))),
+              "private");
+  }
+  EXPECT_EQ(mark_of(expect_error(Code::kInvalidArgument, db.execute("insert into x (short) values (?)", "abc"))),
+            "private");
+  const std::string nul = "\"\\u0000\"";
+  EXPECT_EQ(mark_of(expect_error(Code::kInvalidArgument, db.execute("insert into x (j) values (?)", nul))), "private");
+  EXPECT_EQ(mark_of(expect_error(Code::kInvalidArgument, db.execute("insert into x (n) values (?)", 40'000))), "fault");
+}
+
+TEST_F(Postgres, a_real_column_refuses_a_double_that_it_would_round) {
+  Database& db = open({.postgres = {.max_connections = 1}});
+  psql("create table x (r real, d double precision)");
+  const char* insert = "insert into x values (?, ?)";
+  for (const double fine : {16'777'217.0, 0.123456789012}) {
+    await(db.execute(insert, 0.1, fine));
+    await(db.execute(insert, static_cast<float>(fine), fine));
+    await(db.execute("insert into x (r) values (cast(? as real))", fine));
+    expect_error(Code::kInvalidArgument, db.execute(insert, fine, fine));
+    expect_error(Code::kInvalidArgument, db.execute("update x set r = ?", fine));
+    expect_error(Code::kInvalidArgument,
+                 db.transaction([fine](Transaction& tx) { return tx.copy_rows("x", {"r"}, {values(fine)}); }));
+  }
+  EXPECT_EQ(psql("select count(*) from x"), "6");
+  expect_error(Code::kInvalidArgument, db.execute(insert, 0.123456789012, 0.0));
+  psql("alter table x alter r type double precision");
+  await(db.execute(insert, 0.123456789012, 0.0));
+}
+
 TEST_F(Postgres, an_exhausted_sequence_is_the_servers_fault) {
   Database& db = open();
   psql("create sequence ids maxvalue 2 start 2; select nextval('ids')");
