@@ -212,6 +212,14 @@ class Routes(operating.Operating):
         self.assertNotIn("odd", [topic["name"][:3] for topic in self.get("events/topics")["topics"]])
 
 
+class StrandedTasks(operating.Operating):
+    def test_a_delayed_task_without_a_worker_is_a_problem(self) -> None:
+        self.send("tasks", "later", "?delay=3600")
+        wait_until("the task is stored", lambda: any(queue["delayed"] for queue in self.get("queues")["queues"]))
+        self.ctl("stop", "clinic")
+        self.assertIn(f'renamed_from = "{QUEUE}"', self.problem(f"queues/no-worker/{QUEUE}")["cause"])
+
+
 class Groups(operating.Operating):
     def test_a_group_shows_its_replay_and_is_reported_once_its_members_are_gone(self) -> None:
         self.be("well")

@@ -45,7 +45,9 @@ constexpr auto kShortages = std::to_array<Shortage>({
      "calls of {instance} keep waiting for one; add instances or processors"},
     {"queues/outbox/{service}/{queue}", "skerry_queue_outbox_oldest_seconds >= 60", Role::kWaiting,
      "The tasks that {service} pushes to {queue} do not reach the broker",
-     "the oldest has waited for {time}; the service's log has the broker's reason", Severity::kError},
+     "the oldest has waited for {time}; the service's log has the broker's reason, unless the queue has a new name and "
+     "needs renamed_from",
+     Severity::kError},
     {"machine/memory", "skerry_host_memory_available_bytes / skerry_host_memory_bytes < 0.05", Role::kNotice,
      "The machine is running out of memory", "{percent} of it is available"},
     {kStarvedMachine,

@@ -108,15 +108,18 @@ Task<Problems> QueueRoutes::problems() {
                        .role = dashboard::Role::kEffect,
                        .about = "queue/" + depth.name});
     }
-    if (depth.waiting > 0 && depth.workers == 0 &&
-        !scaled_to_zero_.contains(queue::internal::worker_group(depth.name))) {
-      found.push_back({.id = "queues/no-worker/" + depth.name,
-                       .title = fmt::format("The queue {} has no worker", depth.name),
-                       .cause = counted(depth.waiting, "task") + " waiting",
-                       .link = link,
-                       .link_text = "Show the queue",
-                       .role = dashboard::Role::kEffect,
-                       .about = "queue/" + depth.name});
+    // Only a worker moves delayed tasks and retries along.
+    const std::int64_t stranded = depth.waiting + depth.delayed;
+    if (stranded > 0 && depth.workers == 0 && !scaled_to_zero_.contains(queue::internal::worker_group(depth.name))) {
+      found.push_back(
+          {.id = "queues/no-worker/" + depth.name,
+           .title = fmt::format("The queue {} has no worker", depth.name),
+           .cause = fmt::format("{} waiting; if the queue has a new name, give it {{.renamed_from = \"{}\"}}",
+                                counted(stranded, "task"), depth.name),
+           .link = link,
+           .link_text = "Show the queue",
+           .role = dashboard::Role::kEffect,
+           .about = "queue/" + depth.name});
     }
   }
   co_return found;

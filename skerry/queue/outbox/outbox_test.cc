@@ -135,6 +135,17 @@ TEST_F(QueueOutbox, a_renamed_queue_gets_the_tasks_and_keys_of_a_name_that_is_re
   });
 }
 
+TEST_F(QueueOutbox, a_relay_shows_the_age_of_tasks_under_a_name_that_has_no_relay) {
+  run([&](Queue<int> numbers) -> Task<> {
+    const Queue<int> former(broker, "digits", options);
+    co_await former.push(1, keyed);
+    co_await db->execute("update skerry_task_outbox set created_at = created_at - 7200000");
+    const telemetry::Gauge age = logged.telemetry().metrics().gauge(
+        "skerry_queue_outbox_oldest_seconds", "Age of the oldest task in the outbox", {{"queue", "digits"}});
+    co_await race(numbers.relay(), eventually([&] { return age.value() > 3600; }));
+  });
+}
+
 TEST_F(QueueOutbox, a_task_that_a_dead_relay_has_claimed_is_sent_whole_after_the_claim) {
   run([&](Queue<int>) -> Task<> {
     TaskOutbox outbox("numbers", options);

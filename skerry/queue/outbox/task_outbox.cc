@@ -37,10 +37,10 @@ struct TaskRow {
 BOOST_DESCRIBE_STRUCT(TaskRow, (), (position, created_at, claims, id, body, content_type, headers))
 
 struct TaskCount {
-  std::int64_t tasks = 0;
-  std::optional<std::int64_t> oldest;
+  std::string queue;
+  std::int64_t tasks = 0, oldest = 0;
 };
-BOOST_DESCRIBE_STRUCT(TaskCount, (), (tasks, oldest))
+BOOST_DESCRIBE_STRUCT(TaskCount, (), (queue, tasks, oldest))
 
 Result<Envelope> task_of_row(TaskRow& row) {
   const Result<StoredHeaders> headers = parse_json<StoredHeaders>(row.headers);
@@ -201,11 +201,21 @@ Task<> TaskOutbox::keep_on_agenda() {
 }
 
 Task<TaskOutbox::Backlog> TaskOutbox::measure() {
-  const auto count = co_await database_.one<TaskCount>(
-      "select count(*) as tasks, min(created_at) as oldest from skerry_task_outbox where queue = ?", queue_);
-  is_full_ = count->tasks >= max_tasks_;
+  const auto counts = co_await database_.query<TaskCount>(
+      "select queue, count(*) as tasks, min(created_at) as oldest from skerry_task_outbox group by queue");
   const std::int64_t now = co_await clock_.synchronize(database_);
-  co_return Backlog{count->tasks, std::chrono::milliseconds(std::abs(now - count->oldest.value_or(now)))};
+  Backlog backlog;
+  for (const TaskCount& count : counts) {
+    const std::chrono::milliseconds age(std::abs(now - count.oldest));
+    if (count.queue == queue_) {
+      backlog.tasks = count.tasks;
+      backlog.oldest_age = age;
+    } else {
+      backlog.other_queues[count.queue] = age;
+    }
+  }
+  is_full_ = backlog.tasks >= max_tasks_;
+  co_return backlog;
 }
 
 }  // namespace skerry::queue::internal

@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -33,6 +34,8 @@ class TaskOutbox {
   struct Backlog {
     std::int64_t tasks = 0;
     std::chrono::milliseconds oldest_age{0};
+    /// The age of the oldest row of each other queue. No relay reports on a name that is no longer in use.
+    std::map<std::string, std::chrono::milliseconds> other_queues = {};
   };
 
   TaskOutbox(std::string queue, const QueueOptions& options);

@@ -40,13 +40,21 @@ Task<> TaskRelay::maintain() {
   const std::string_view name = storage_.queue();
   const telemetry::Gauge tasks = metrics.gauge("skerry_queue_outbox_tasks",
                                                "Committed tasks that the broker does not have yet", {{"queue", name}});
-  const telemetry::Gauge oldest =
-      metrics.gauge("skerry_queue_outbox_oldest_seconds", "Age of the oldest task in the outbox", {{"queue", name}});
+  const auto show_age = [&metrics](std::string_view queue, std::chrono::duration<double> age) {
+    metrics.gauge("skerry_queue_outbox_oldest_seconds", "Age of the oldest task in the outbox", {{"queue", queue}})
+        .set(age.count());
+  };
+  std::map<std::string, std::chrono::milliseconds> others;
   for (skerry::internal::RetentionClock expiry;;) {
     const Result<TaskOutbox::Backlog> backlog = co_await outbox_.measure().result();
     if (backlog) {
       tasks.set(static_cast<double>(backlog->tasks));
-      oldest.set(std::chrono::duration<double>(backlog->oldest_age).count());
+      show_age(name, backlog->oldest_age);
+      for (const auto& [queue, age] : others) {
+        if (!backlog->other_queues.contains(queue)) show_age(queue, {});
+      }
+      others = backlog->other_queues;
+      for (const auto& [queue, age] : others) show_age(queue, age);
     }
     Result<> tidied = co_await outbox_.remove_expired_keys(expiry).result();
     if (tidied) tidied = co_await outbox_.shorten_claims(kClaimTimeout).result();
