@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "platform/deploy/secret_references.h"
 #include "skerry/base/json.h"
@@ -31,6 +33,22 @@ bool has_secret_parameter(const std::string& text) {
     if (is_name_of_secret(name) || RE2::FullMatch(name, short_name)) return true;
   }
   return false;
+}
+
+// The options such as "--password VALUE" in a command or one of its words. A value that a shell supplies is left out.
+std::vector<std::pair<std::string, std::string>> secret_options_in(const json::value& command) {
+  static const RE2 option(R"((?:^|[\s"'])--?([\w.-]+)(?:=|[\s\\]+)["']?([^\s\\"'`$|&;<>-][^\s"';]*))");
+  std::string line;
+  for (const json::value& word : command.is_array() ? command.get_array() : json::array(1, command)) {
+    const std::string text = word.is_string() ? std::string(word.get_string()) : json_text(word);
+    line.append(text.empty() ? "''" : text) += ' ';
+  }
+  std::vector<std::pair<std::string, std::string>> options;
+  re2::StringPiece rest(line);
+  for (std::string name, value; RE2::FindAndConsume(&rest, option, &name, &value);) {
+    if (is_name_of_secret(name) && !name.starts_with("no-")) options.emplace_back(name, value);
+  }
+  return options;
 }
 
 // `name` is the last key of `place`.
@@ -61,6 +79,11 @@ Result<> refuse_secrets_in(const Plan& plan, const json::value& value, const std
         "{} looks like a secret, which the manifests would show; write ${{NAME}} or ${{file:PATH}} instead, or pass "
         "--not-secret {}",
         place, name));
+  }
+  if (name == "command") {
+    for (const auto& [option, text] : secret_options_in(value)) {
+      if (checked) checked = refuse_secrets_in(plan, json::value(text), fmt::format("{}: --{}", place, option), option);
+    }
   }
   return checked;
 }

@@ -65,6 +65,8 @@ class Settings(Deploying):
                            ("services: [{name: a, program: x, config: {bank: {token: hunter2}}}]", "token"),
                            ("services: [{name: a, program: x, config: {pay_key: hunter2}}]", "pay_key"),
                            ("services: [{name: a, command: [x, '--password=hunter2']}]", "command"),
+                           ("services: [{name: a, command: [x, -v, --password, hunter2]}]", "password"),
+                           ("services: [{name: a, command: 'x --token $PWD --api-key \"hunter2\"'}]", "api-key"),
                            ("kubernetes: {env: {SKERRY_ETCD_USER: 'root:hunter2'}}", "SKERRY_ETCD_USER"),
                            ("gateway: {auth: {a: {introspection: {url: 'https://a', client_id: a, "
                             "client_secret: hunter2}}}}", "client_secret")):
