@@ -2,7 +2,7 @@ skerry_library(platform_supervisor
   SRCS activator.cc command_port.cc dev_settings.cc direct_calls.cc lag_watcher.cc launch_plan.cc listing.cc
        monitored_instance.cc prober.cc project_routes.cc service_problems.cc supervised_instance.cc
        supervised_service.cc supervisor.cc dead_instance.cc reconciliation.cc program_marks.cc control_groups.cc
-       side_run.cc process_output.cc process_usage.cc usage_meter.cc
+       side_run.cc process_output.cc process_usage.cc usage_meter.cc tcp_sockets.cc open_ports.cc
        service_change.cc last_lines.cc launch_view.cc port_credentials.cc host_mode.cc inherited_variables.cc
   DEPS skerry::platform_child
        skerry::platform_dashboard_api skerry::platform_gateway skerry::platform_hosting skerry::platform_identity

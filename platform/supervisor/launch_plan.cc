@@ -8,6 +8,7 @@
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/sidecar_settings.h"
 #include "platform/settings/project_source.h"
+#include "platform/supervisor/open_ports.h"
 #include "skerry/discovery/internal/slots.h"
 #include "skerry/process/options.h"
 #include "skerry/sql/internal/reset_variable.h"
@@ -50,8 +51,7 @@ bool gets_resource_id(const DevSettings& settings, const ServiceEntry& service) 
 }
 
 OpenPort open_port_rule(const DevSettings& settings, const ServiceEntry& service) {
-  const std::string host = variable_in(service.env, "HOST");
-  if (host == "0.0.0.0" || host == "::") return OpenPort::kAllowed;
+  if (allowed_ports_of(service).are_all) return OpenPort::kAllowed;
   return settings.options.is_production ? OpenPort::kRefused : OpenPort::kWarned;
 }
 

@@ -9,6 +9,7 @@
 #include "platform/scaling/autoscaler.h"
 #include "platform/supervisor/dead_instance.h"
 #include "platform/supervisor/dev_settings.h"
+#include "platform/supervisor/open_ports.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
@@ -44,6 +45,10 @@ constexpr std::chrono::seconds kRegistryTroubleInterval{1};
 constexpr int kStartProbeShare = 20;
 constexpr std::chrono::milliseconds kMinStartProbeInterval{1};
 constexpr std::chrono::milliseconds kMaxStartProbeInterval{250};
+// The same goes for ports on all addresses, which most programs open as they start.
+constexpr int kOpenPortLookShare = 4;
+constexpr std::chrono::milliseconds kMinOpenPortLookInterval{100};
+constexpr std::chrono::seconds kMaxOpenPortLookInterval{30};
 constexpr std::uint32_t kReadyProbeIntervalMs = 2'000;
 constexpr std::size_t kMaxQuotedErrorBytes = 160;
 constexpr std::chrono::seconds kMetricsReadTimeout{2};
@@ -60,10 +65,13 @@ InstanceOptions numbered_instance(const LaunchPlan& plan, const MonitoringOption
   return options;
 }
 
-// Such as `, after "error: no database"`, or empty.
-std::string last_error_in(const std::vector<std::string>& lines) {
-  const auto found =
-      std::find_if(lines.rbegin(), lines.rend(), [](const std::string& line) { return tone_of(line) == Tone::kError; });
+// Such as `, after "error: no database"`, or empty. A shell, like most Unix programs, begins an error with its own
+// name.
+std::string last_error_in(const std::vector<std::string>& lines, const std::vector<std::string>& command) {
+  const auto is_error = [&command](const std::string& line) {
+    return tone_of(line) == Tone::kError || (!command.empty() && line.starts_with(command.front() + ": "));
+  };
+  const auto found = std::find_if(lines.rbegin(), lines.rend(), is_error);
   if (found == lines.rend()) return {};
   std::string quoted;
   append_valid_utf8(quoted, found->substr(0, std::min(found->find('\n'), kMaxQuotedErrorBytes)));
@@ -71,6 +79,42 @@ std::string last_error_in(const std::vector<std::string>& lines) {
 }
 
 bool is_suspended(pid_t pid) { return std::string_view("Tt").contains(kernel_state_of(pid)); }
+
+std::string own_port_problem() {
+  return fmt::format("{}, or allow that with env: {{HOST: 0.0.0.0}}", kOpenPortProblem);
+}
+
+std::string further_port_problem(std::uint16_t port) {
+  return fmt::format(
+      "listens on all addresses at port {0}; make it listen on the address in HOST, or allow that port with env: "
+      "{{{1}: {0}}}",
+      port, kOpenPortsVariable);
+}
+
+// An upgrade does not end a process that serves, and a migration that is cut off may leave half of its work.
+Task<> watch_open_ports(const LaunchPlan* plan, SupervisedInstance* process, Terminal* terminal, bool is_adopted) {
+  const bool is_once = plan->instance.runs_once;
+  const bool ends_it = plan->instance.open_port == OpenPort::kRefused && !is_adopted && !is_once;
+  const std::uint16_t own_port = process->port();
+  OpenPortFinder finder(plan->entry, {process->pid(), plan->entry.sidecar.has_value()}, own_port);
+  for (const auto start = steady_now();;) {
+    co_await sleep(std::clamp<std::chrono::nanoseconds>((steady_now() - start) / kOpenPortLookShare,
+                                                        kMinOpenPortLookInterval, kMaxOpenPortLookInterval));
+    // accept_listener() tells of a kernel that lists no sockets.
+    const Result<std::set<std::uint16_t>> found = co_await blocking([&finder] { return finder.look(); }).result();
+    if (!found) continue;
+    for (const std::uint16_t port : *found) {
+      const std::string problem = port == own_port ? own_port_problem() : further_port_problem(port);
+      if (ends_it) {
+        process->kill("was killed because it " + problem);
+        co_return;
+      }
+      if (port == own_port) continue;
+      const char* consequence = is_once ? "" : "; skerry run refuses to start it";
+      terminal->note(process->options().label, fmt::format("warning: it {}{}", problem, consequence), Tone::kWarning);
+    }
+  }
+}
 
 }  // namespace
 
@@ -197,6 +241,8 @@ Task<> MonitoredInstance::watch_process() {
   });
   co_await with_scope([this](Scope& scope) -> Task<> {
     if (options_.supervision.unresponsive_timeout.count() > 0) scope.go([this] { return restart_when_hung(); });
+    if (!plan_.entry.command.empty() && plan_.instance.open_port != OpenPort::kAllowed)
+      scope.go([this] { return watch_open_ports(&plan_, &process_, context_.terminal.get(), is_adopted_); });
     co_await watch_health();
   });
 }
@@ -282,8 +328,8 @@ Task<bool> MonitoredInstance::accept_listener() {
   const Result<bool> is_open = co_await blocking(look).result();
   if (!is_open && is_open.error().code() == Code::kCancelled) co_await Error(is_open.error());
   if (is_open && !*is_open) co_return true;
-  const std::string problem = is_open ? fmt::format("{}, or allow that with env: {{HOST: 0.0.0.0}}", kOpenPortProblem)
-                                      : "may listen on all addresses: " + is_open.error().message();
+  const std::string problem =
+      is_open ? own_port_problem() : "may listen on all addresses: " + is_open.error().message();
   // An upgrade does not end a process that serves.
   if (is_open && plan_.instance.open_port == OpenPort::kRefused && !is_adopted_) {
     process_.kill("was killed because it " + problem);
@@ -469,7 +515,7 @@ void MonitoredInstance::record_exit(const std::string& cause) {
   if (process_.last_run() >= process_.options().restart.healthy) crashes_ = 0;
   if (crashes_++ == 0) crashing_since_ = system_now();
   const std::vector<std::string> lines = process_.output().readable();
-  exit_cause_ = cause + last_error_in(lines);
+  exit_cause_ = cause + last_error_in(lines, plan_.entry.command);
   if (plan_.entry.sidecar) extend_sidecar_start(lines);
   if (process_.failure() && !started_.is_set()) {
     context_.terminal->say(process_.failure()->message(), Tone::kError);

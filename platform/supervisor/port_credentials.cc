@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/supervisor/port_credentials.h"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -18,6 +21,15 @@ namespace {
 
 using skerry::internal::kServiceTokenVariable;
 
+// Root may have restored or copied the data. Its directory may be closed too.
+Error with_owner(Error error, const std::filesystem::path& data) {
+  struct stat status{};
+  const bool is_found = ::stat((data / "service-token").c_str(), &status) == 0 || ::stat(data.c_str(), &status) == 0;
+  if (!is_found || status.st_uid == ::geteuid()) return error;
+  return Error::make(error.code(), "{}; it belongs to user {}, so run skerry as that user, or chown -R {}:{} {}",
+                     error.message(), status.st_uid, ::geteuid(), ::getegid(), data.string());
+}
+
 Result<std::string> wanted_service_token(const DevSettings& settings) {
   const std::string given = variable_in(settings.inherited, kServiceTokenVariable);
   if (given == "none") return std::string();
@@ -26,7 +38,8 @@ Result<std::string> wanted_service_token(const DevSettings& settings) {
   std::error_code ignored;
   if (std::filesystem::is_directory(settings.data, ignored)) {
     Result<std::string> stored = read_service_token(settings.data);
-    if (stored || stored.error().code() != Code::kNotFound) return stored;
+    if (stored) return stored;
+    if (stored.error().code() != Code::kNotFound) return fail(with_owner(stored.error(), settings.data));
   }
   return hex_encode(auth::internal::random_bytes());
 }

@@ -114,9 +114,7 @@ std::optional<double> pressure_seconds(const std::filesystem::path& path) {
   return static_cast<double>(leading_numbers<1>(line.substr(line.rfind('=') + 1))[0]) / 1e6;
 }
 
-}  // namespace
-
-std::map<pid_t, GroupUsage> read_group_usage(std::span<const MeasuredGroup> groups) {
+std::map<pid_t, std::vector<std::pair<pid_t, SessionMember>>> members_by_leader(std::span<const MeasuredGroup> groups) {
   if (groups.empty()) return {};
   std::map<pid_t, bool> skips_leader;
   for (const MeasuredGroup& group : groups) skips_leader[group.leader] = group.skips_leader;
@@ -134,9 +132,33 @@ std::map<pid_t, GroupUsage> read_group_usage(std::span<const MeasuredGroup> grou
     if (measured != skips_leader.end() && !(pid == group && measured->second))
       by_leader[group].emplace_back(pid, member);
   }
+  return by_leader;
+}
+
+}  // namespace
+
+std::map<pid_t, GroupUsage> read_group_usage(std::span<const MeasuredGroup> groups) {
   std::map<pid_t, GroupUsage> usage;
-  for (const auto& [leader, own] : by_leader) usage[leader] = usage_of(own);
+  for (const auto& [leader, own] : members_by_leader(groups)) usage[leader] = usage_of(own);
   return usage;
+}
+
+std::set<std::uint64_t> sockets_of_group(MeasuredGroup group) {
+  constexpr std::string_view kStart = "socket:[";
+  std::set<std::uint64_t> inodes;
+  auto members = members_by_leader(std::span(&group, 1));
+  for (const auto& [pid, member] : members[group.leader]) {
+    const std::string folder = fmt::format("/proc/{}/fd", pid);
+    std::error_code failed;
+    for (std::filesystem::directory_iterator entry(folder, failed), end; entry != end; entry.increment(failed)) {
+      std::error_code closed;
+      const std::string target = std::filesystem::read_symlink(entry->path(), closed).string();
+      if (!target.starts_with(kStart)) continue;
+      std::string_view rest = std::string_view(target).substr(kStart.size());
+      inodes.insert(parse_number<std::uint64_t>(take_until(rest, ']')).value_or(0));
+    }
+  }
+  return inodes;
 }
 
 HostUsage read_host_usage(const std::filesystem::path& root) {

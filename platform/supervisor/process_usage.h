@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 
 namespace skerry::platform {
@@ -33,6 +34,9 @@ struct GroupUsage {
 /// By leader; a group without processes is missing. A group includes those that its members have started, unless they
 /// have left this process's session.
 std::map<pid_t, GroupUsage> read_group_usage(std::span<const MeasuredGroup> groups);
+
+/// The inodes of the sockets that such a group holds. A process that does not let itself be inspected is left out.
+std::set<std::uint64_t> sockets_of_group(MeasuredGroup group);
 
 /// What the kernel does not tell is unset.
 struct HostUsage {

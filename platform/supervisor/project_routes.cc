@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <utility>
 
@@ -58,7 +59,23 @@ void add_limit_problems(const DevSettings& settings, std::vector<dashboard::Prob
   }
 }
 
+// Blocks. Each command gets a folder, and each program leaves its name.
+std::set<std::string> services_that_have_run(const std::filesystem::path& data) {
+  std::set<std::string> names;
+  for (const char* folder : {"services", "names"}) {
+    std::error_code failed;
+    for (std::filesystem::directory_iterator entry(data / folder, failed), end; entry != end; entry.increment(failed))
+      names.insert(entry->path().filename().string());
+  }
+  return names;
+}
+
 }  // namespace
+
+ProjectRoutes::ProjectRoutes(Supervisor& supervisor)
+    : supervisor_(supervisor),
+      worker_(*Worker::current()),
+      former_(services_that_have_run(supervisor.settings()->data)) {}
 
 void ProjectRoutes::add_routes(http::Routes& routes) {
   http::RouteGroup group = routes.group("/api/project/services");
@@ -228,6 +245,8 @@ Task<std::vector<dashboard::ExpectedService>> ProjectRoutes::services() {
         service.may_sleep = entry.scale && entry.scale->min == 0;
       }
     }
+    for (const ProjectService& service : all.services) former_.erase(service.name);
+    for (const std::string& name : former_) expected.push_back({name, "removed"});
     for (const std::string& name : supervisor_.removed()) expected.push_back({name, "removed"});
   });
   co_return std::move(expected);

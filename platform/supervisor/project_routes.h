@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,7 +17,7 @@ namespace skerry::platform {
 class ProjectRoutes final : public dashboard::ApiGroup {
  public:
   /// Create it on the supervisor's worker. The supervisor must outlive the dashboard's last request.
-  explicit ProjectRoutes(Supervisor& supervisor) : supervisor_(supervisor), worker_(*Worker::current()) {}
+  explicit ProjectRoutes(Supervisor& supervisor);
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the supervisor"; }
@@ -39,6 +40,8 @@ class ProjectRoutes final : public dashboard::ApiGroup {
 
   Supervisor& supervisor_;
   Worker& worker_;
+  /// The services of earlier runs that have not been seen in this one. Only on the supervisor's worker.
+  std::set<std::string> former_;
 };
 
 }  // namespace skerry::platform

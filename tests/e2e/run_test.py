@@ -7,6 +7,8 @@ import os
 import pathlib
 import socket
 import subprocess
+import sys
+import urllib.parse
 
 from projects import Project, script
 from running import LIMIT_SECONDS, EndToEnd, clean_environment, free_address, is_alive, main, wait_until
@@ -113,6 +115,45 @@ class SafeDefaults(Project):
             self.assertIn("listens on all addresses", json.dumps(self.wait_for(name, state="crash_loop")["exits"][0]))
             self.assertEqual(self.dev.request("GET", f"/{name}").status, 503)
         self.assertEqual([self.variables(name)["HOST"] for name in ("extra", "hello")], ["0.0.0.0", "127.0.0.1"])
+
+    def test_so_is_one_with_any_other_such_port_that_it_does_not_list(self):
+        self.write("listen.py", "import signal\nfrom os import environ\nfrom socket import create_server\n"
+                                "own = 'OWN' in environ and create_server(('127.0.0.1', int(environ['PORT'])))\n"
+                                "further = create_server(('0.0.0.0', int(environ.get('FURTHER', 0))))\n"
+                                "signal.pause()\n")
+        command = f"{sys.executable} listen.py; exit 1"
+        port = free_address().rpartition(":")[2]
+        self.save(script("listed", command, env={"FURTHER": port, "SKERRY_OPEN_PORTS": f"1, {port}"}),
+                  {"name": "any", "command": command, "env": {"OWN": 1, "SKERRY_OPEN_PORTS": "*"}},
+                  script("unchecked", command, env={"SKERRY_OPEN_PORTS": 1}), {"name": "deaf", "command": command},
+                  {"name": "second", "command": command, "env": {"OWN": 1}})
+        self.start("run")
+        for name in ("unchecked", "deaf", "second"):
+            self.assertIn("listens on all addresses at port", self.wait_for(name, state="crash_loop")["reason"])
+        for name in ("listed", "any"):
+            self.assertEqual(self.wait_for(name, state="ready")["exits"], [])
+
+    def test_the_status_quotes_the_error_of_a_shell(self):
+        self.save({"name": "web", "command": "exec sleep ${NOPE}"})
+        self.start("run")
+        self.assertRegex(self.wait_for("web", state="crash_loop")["reason"], 'after "/bin/sh: .*NOPE')
+
+    def test_a_service_that_was_removed_during_a_stop_has_not_disappeared(self):
+        sections = {"telemetry": {"metrics": {"scrape": {"interval": "1s"}}}}
+
+        def has_series(expression):
+            path = "/api/v1/query?query=" + urllib.parse.quote(expression)
+            return self.dev.request("GET", path, headers=self.headers, to="trace_query").json["data"]["result"]
+
+        self.save(app("web"), app("extra"), **sections)
+        self.start("run", data=self.folder / "data")
+        wait_until("it is scraped", lambda: has_series('up{service="extra"}'))
+        self.assertEqual(self.dev.stop(), 0)
+        self.save(app("web"), **sections)
+        self.start("run", data=self.folder / "data")
+        wait_until("the collector misses it", lambda: has_series('up{service="extra", instance=""} == 0'),
+                   limit=2 * LIMIT_SECONDS)
+        self.assertEqual([one for one in self.api("/api/overview")["problems"] if one["service"] == "extra"], [])
 
     def test_development_warns_of_such_a_command(self):
         self.save(app("web", env={"BIND": "0.0.0.0"}))
