@@ -88,9 +88,9 @@ Result<> DevSession::lock_data_directory() {
   if (failed) return fail(system_error(failed.value(), "cannot create the directory " + settings_.data.string()));
   Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(settings_.data.string());
   if (!lock) {
-    const bool in_use = lock.error().code() == Code::kFailedPrecondition;
-    return fail(Error::make(lock.error().code(), "{}; {}choose another directory with --data", lock.error().message(),
-                            in_use ? "stop that process, or " : ""));
+    const bool has_advice = lock.error().message().ends_with("another directory");
+    return fail(Error::make(lock.error().code(), "{}{} with --data", lock.error().message(),
+                            has_advice ? "" : "; choose another directory"));
   }
   lock_.emplace(*std::move(lock));
   return {};

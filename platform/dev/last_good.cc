@@ -2,11 +2,14 @@
 #include "platform/dev/last_good.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "platform/backup/data_identity.h"
+#include "platform/project/triggers.h"
 #include "platform/supervisor/launch_view.h"
+#include "platform/supervisor/open_ports.h"
 #include "skerry/async/blocking.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/read_file.h"
@@ -44,6 +47,15 @@ Result<KeptProject> read_kept_project(const std::filesystem::path& data) {
   return parse_json<KeptProject>(*text, {.bytes_max = kMaxLastGoodBytes});
 }
 
+// The kept document is one line, which no file of the project has.
+Error without_positions(const Error& error, const std::string& file) {
+  std::string text = error.message();
+  const std::string start = file + ": line ";
+  for (std::size_t at = 0; (at = text.find(start, at)) != std::string::npos;)
+    text.erase(at, text.find(": ", at + start.size()) + 2 - at);
+  return Error::make(error.code(), "{}", text);
+}
+
 Result<DevSettings> settings_of_version(const std::string& text, const DevOptions& options,
                                         const Environment& inherited) {
   const Result<ProjectVersion> kept = parse_json<ProjectVersion>(text, {.bytes_max = kMaxLastGoodBytes});
@@ -52,10 +64,12 @@ Result<DevSettings> settings_of_version(const std::string& text, const DevOption
   if (kept->file != named.file || kept->overlays != named.overlays)
     return fail(Error::not_found("it is that of {}, with the overlays \"{}\"", kept->file, kept->overlays));
   Result<ProjectSource> source = source_of_document(options.project_file, kept->text, kept->variables);
-  if (!source) return fail(std::move(source));
+  if (!source) return fail(without_positions(source.error(), options.project_file));
   ProjectFile project;
   project.source = *std::move(source);
-  return combine_settings(expand_again(project, options.project_file), options, inherited);
+  Result<ProjectFile> expanded = expand_again(project, options.project_file);
+  if (!expanded) return fail(without_positions(expanded.error(), options.project_file));
+  return combine_settings(std::move(expanded), options, inherited);
 }
 
 Result<DevSettings> with_its_programs(Result<DevSettings> settings) {
@@ -95,6 +109,21 @@ Result<std::string> text_of_version(const DevSettings& settings, bool pins_secre
 
 }  // namespace
 
+// Nearly every key of the gateway can close something, and so can a new route, by hiding a wider one.
+bool has_same_access(const ProjectFile& one, const ProjectFile& other) {
+  const auto trust = [](const MtlsSettings& mtls) {
+    return std::tie(mtls.trust_domain, mtls.authority, mtls.policies);
+  };
+  const auto has_same_ports = [&other](const ServiceEntry& service) {
+    const auto namesake = std::ranges::find(other.services, service.name, &ServiceEntry::name);
+    return namesake == other.services.end() || allowed_ports_of(service) == allowed_ports_of(*namesake);
+  };
+  return one.gateway == other.gateway && one.mtls.has_value() == other.mtls.has_value() &&
+         (!one.mtls || !other.mtls || trust(*one.mtls) == trust(*other.mtls)) &&
+         delivery_paths_of(one.triggers) == delivery_paths_of(other.triggers) &&
+         std::ranges::all_of(one.services, has_same_ports);
+}
+
 Result<std::string> version_text_of(const DevSettings& settings) { return text_of_version(settings, true); }
 
 Result<DevSettings> or_last_good(Result<DevSettings> current, const DevOptions& options, const Environment& inherited) {
@@ -102,11 +131,14 @@ Result<DevSettings> or_last_good(Result<DevSettings> current, const DevOptions& 
   const std::filesystem::path data = data_directory_of(options);
   const Result<KeptProject> kept = read_kept_project(data);
   if (!kept && kept.error().code() == Code::kNotFound) return current;
+  const std::optional<ProjectFile> valid = current ? std::optional(current->project) : std::nullopt;
   current = with_its_programs(std::move(current));
   // The kept version would write to the stores that the operator is leaving.
   if (current || !backup::move_targets(data).empty() || !backup::confirmed_changes(data).empty()) return current;
   Result<DevSettings> former =
       kept ? with_its_programs(settings_of_version(kept->version, options, inherited)) : fail(kept.error());
+  if (former && valid && !has_same_access(former->project, *valid))
+    former = fail(Error::failed_precondition("it has other routes, guards, policies or open ports"));
   if (!former) {
     return fail(Error::make(current.error().code(), "{}\nThe last good version cannot serve instead: {}",
                             current.error().message(), former.error().message()));
@@ -124,7 +156,9 @@ Task<DevSettings> LastGood::settings(std::string reason) const {
   co_return former;
 }
 
-Task<> LastGood::compare(std::shared_ptr<const DevSettings> applied) {
+Task<> LastGood::follow() {
+  std::shared_ptr<const DevSettings> applied = supervisor_.settings();
+  if (!applied->options.is_production || applied == applied_) co_return;
   if (applied_ == nullptr) {
     KeptProject kept =
         (co_await blocking([&] { return read_kept_project(applied->data); }).result()).value_or(KeptProject());
@@ -140,7 +174,15 @@ Task<> LastGood::compare(std::shared_ptr<const DevSettings> applied) {
   // A version that cannot be read any more, as without one of its secret files, is replaced like a missing one.
   const Result<DevSettings> former = co_await settings("").result();
   if (!former) kept_.clear();
-  if (former && applied_text_ != kept_) {
+  const bool differs = former && applied_text_ != kept_;
+  if (differs && !has_same_access(former->project, applied->project)) {
+    kept_.clear();
+    // Its replacement may fail, as on a full disk.
+    co_await blocking([&] {
+      std::error_code ignored;
+      std::filesystem::remove(applied->data / backup::kLastGoodFile, ignored);
+    });
+  } else if (differs) {
     for (const ServiceChange& change : supervisor_.changes_for(*former)) changed_.insert(change.service);
   }
   applied_ = std::move(applied);
@@ -170,7 +212,7 @@ Task<std::optional<std::string>> LastGood::look() {
   const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
   const std::filesystem::path file = applied->data / backup::kLastGoodFile;
   if (!applied->options.is_production) co_return std::nullopt;
-  if (applied != applied_) co_await compare(applied);
+  co_await follow();
   if (std::optional<std::string> outage = find_outage()) co_return outage;
   std::set<std::string> working;
   bool is_well = true;

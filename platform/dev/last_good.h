@@ -22,6 +22,9 @@ inline constexpr std::chrono::seconds kTimeToProveVersion{10};
 /// reason in `stands_in_because`. Call it outside a task.
 Result<DevSettings> or_last_good(Result<DevSettings> current, const DevOptions& options, const Environment& inherited);
 
+/// Whether both have the same routes, guards, policies and open ports. If not, going back could let a caller in.
+bool has_same_access(const ProjectFile& one, const ProjectFile& other);
+
 /// Equal for two settings if they come from the same texts and variables. Holds secrets. Blocks.
 Result<std::string> version_text_of(const DevSettings& settings);
 
@@ -30,6 +33,8 @@ class LastGood {
  public:
   explicit LastGood(Supervisor& supervisor) : supervisor_(supervisor) {}
 
+  /// Takes note of a newly applied version. One that changes the access replaces the kept one, good or not.
+  Task<> follow();
   /// Keeps the applied version once it has proved good. If it has taken a service down instead, returns how.
   Task<std::optional<std::string>> look();
   /// The kept version, to stand in for this `reason`. NOT_FOUND if there is none.
@@ -37,7 +42,6 @@ class LastGood {
   bool exists() const { return !kept_.empty(); }
 
  private:
-  Task<> compare(std::shared_ptr<const DevSettings> applied);
   std::optional<std::string> find_outage() const;
 
   Supervisor& supervisor_;

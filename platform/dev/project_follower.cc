@@ -137,6 +137,12 @@ bool changes_objectives(const ProjectFile& applied, const ProjectFile& next) {
   });
 }
 
+// An error has a line for each mistake.
+std::string on_one_line(std::string text) {
+  for (std::size_t at = 0; (at = text.find('\n', at)) != std::string::npos;) text.replace(at, 1, "; ");
+  return text;
+}
+
 std::string descriptions_of(const std::vector<ServiceChange>& changes) {
   std::string all;
   for (const ServiceChange& change : changes) all.append(all.empty() ? "" : "; ").append(change.description);
@@ -224,7 +230,7 @@ Task<bool> ProjectFollower::judge_version() {
   Result<> done;
   if (!outage) done = fail(Error(outage.error()).annotate("cannot keep the project as the last good version"));
   if (outage && *outage) done = co_await return_to_last_good(**outage).result();
-  const std::string error = done ? "" : done.error().message();
+  const std::string error = done ? "" : on_one_line(done.error().message());
   if (error != *last_good_error_.get()) {
     if (!done) terminal_->say("warning: " + error);
     last_good_error_.set(error);
@@ -290,6 +296,8 @@ Task<ProjectChanges> ProjectFollower::examine(Taking* taking) {
   if (changes_objectives(applied->project, next.project))
     found.changes.push_back({"", ChangeAction::kAdjust, kUpdateObjectives});
   if (!applies) co_return std::move(found);
+  // The next look repeats a failed attempt, and reports it.
+  (void)co_await last_good_.follow().result();
   has_fallen_back_ = false;
   failed_version_.clear();
   taken_ = after;
@@ -303,8 +311,10 @@ Task<ProjectChanges> ProjectFollower::examine(Taking* taking) {
 Task<> ProjectFollower::carry_out(const DevSettings* next, ProjectChanges* found, bool applies) {
   const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
   if (applies) co_await prepare_(next);
-  std::map<std::string, LaunchPlan> plans =
-      co_await blocking([&] { return needed_to_start(supervisor_.plans_for(*next), last_good_.exists()); });
+  std::map<std::string, LaunchPlan> plans = co_await blocking([&] {
+    const bool has_fallback = last_good_.exists() && has_same_access(applied->project, next->project);
+    return needed_to_start(supervisor_.plans_for(*next), has_fallback);
+  });
   Result<DataGuard::Checked> verdict = co_await data_.check(next).result();
   DataGuard::Checked checked = co_await needed_to_start(std::move(verdict));
   if (!applies) co_return co_await with_gateway(next, found, {});
@@ -359,7 +369,7 @@ void ProjectFollower::report(const Result<ProjectChanges>& outcome, bool applies
                      .title = has_fallen_back_
                                   ? "The last good version of the project serves, because the current one fails"
                                   : "The services keep the previous version of the project file",
-                     .cause = outcome.error().message()});
+                     .cause = on_one_line(outcome.error().message())});
   } else if (!applies && !outcome->changes.empty()) {
     found.push_back({.id = "project/pending",
                      .title = "The project file has changes that are not applied",

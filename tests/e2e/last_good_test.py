@@ -123,6 +123,40 @@ class LastGood(Project):
         self.run_again()
         self.assertEqual(seen(), ["sesame2", "https://shop:sesame2@bank.test/old"])
 
+    def save_guarded(self, *services, **sections):
+        self.save(*services, gateway={"auth": {"partners": {"api_key": True}},
+                                      "routes": [{"path_prefix": "/web", "service": "web", "auth": "partners"}]},
+                  **sections)
+
+    def test_a_guard_stays_although_its_save_has_taken_a_service_down(self):
+        self.save_web(app("extra"))
+        self.start("run", data=self.data)
+        self.save_guarded(app("web", env_file="web.env"), app("extra", env={"MODE": "typo"}))
+        self.wait_for("extra", state="crash_loop")
+        wait_until("it is kept", lambda: self.kept.exists() and "partners" in self.kept.read_text())
+        self.assertEqual(self.dev.request("GET", "/web").status, 401)
+        self.run_again()
+        self.assertEqual(self.dev.request("GET", "/web").status, 401)
+        self.assertEqual(self.dev.stop(), 0)
+        self.save_web(instanses=2, prot=1)
+        self.start("run", data=self.data)
+        self.wait_for_cause("project/refused", "did you mean instances")
+        self.assertNotIn("\n", self.project_problems()[0]["cause"])
+        self.assertEqual(self.dev.request("GET", "/web").status, 401)
+
+    def test_it_does_not_stand_in_for_a_project_with_another_guard(self):
+        self.save_web()
+        self.start("run", data=self.data)
+        self.assertEqual(self.dev.stop(), 0)
+        self.save_guarded({"name": "web", "program": "missing"})
+        self.assertIn("cannot serve instead: it has other routes, guards", self.refusal())
+
+    def test_its_mistakes_have_no_position(self):
+        self.save_web(env={"KEY": "${ONLY_ONCE}"})
+        self.start("run", data=self.data, ONLY_ONCE="1")
+        self.assertEqual(self.dev.stop(), 0)
+        self.assertIn("cannot serve instead: services[0].env.KEY: ", self.refusal())
+
     def refusal(self, *options):
         command = [EndToEnd.binaries / "skerry", "run", self.folder / "skerry.yaml", "--ports", "auto", "--data"]
         ended = subprocess.run([*command, self.data, *options], capture_output=True, text=True, timeout=LIMIT_SECONDS,
