@@ -72,8 +72,8 @@ Result<std::string> address_of_part(const CtlOptions& options, std::string_view 
     return fail(Error::not_found("{} does not list this address; pass {}", (*data / kEndpointsFile).string(), option));
   if (endpoints.error().code() != Code::kNotFound) return fail(std::move(endpoints));
   return fail(
-      Error::not_found("no platform is running with the data directory {}: start `skerry dev`, set its directory "
-                       "with --data, or pass {}",
+      Error::not_found("no platform is running with the data directory {}: start `skerry dev` or `skerry run`, "
+                       "set its directory with --data, or pass {}",
                        data->string(), option));
 }
 

@@ -69,7 +69,10 @@ void IncidentRoutes::add_routes(http::Routes& routes) {
 
 Task<Overview> IncidentRoutes::current() {
   const Mutex::Guard guard = co_await looking_.lock();
-  if (gathered_at_ &&
+  // Whoever has just been told that the system is ready must not get the overview of its start.
+  const bool was_starting =
+      std::ranges::any_of(latest_.services, [](const ServiceSummary& one) { return one.state == "starting"; });
+  if (gathered_at_ && !was_starting &&
       steady_now() - *gathered_at_ < std::min<std::chrono::milliseconds>(kOverviewFreshness, timing_.lasting / 4))
     co_return latest_;
   if (gathered_at_ && steady_now() - *gathered_at_ > kMaxProblemGap) first_seen_.clear();
