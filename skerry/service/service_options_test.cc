@@ -119,7 +119,7 @@ TEST(ServiceOptions, error_names_invalid_option) {
   EXPECT_NE(refusal_of({"--admin", "127.0.0.1:99999"}).find("--admin"), std::string::npos);
   EXPECT_NE(refusal_of({"--workers", "many"}).find("--workers"), std::string::npos);
   EXPECT_NE(refusal_of({"--workers", "5000"}).find("1024"), std::string::npos);
-  EXPECT_NE(refusal_of({"--log-level", "loud"}).find("loud"), std::string::npos);
+  EXPECT_EQ(refusal_of({"--log-level", "loud"}), "--log-level: expected debug, info, warning or error");
   EXPECT_NE(refusal_of({"--lisen", "127.0.0.1:0"}).find("--lisen"), std::string::npos);
   EXPECT_NE(refusal_of({}, {{"SKERRY_WORKERS", "-1"}}).find("--workers"), std::string::npos);
 }
