@@ -40,6 +40,7 @@ constexpr auto kKnownErrors = std::to_array<KnownError>({
     {1364, Code::kFailedPrecondition},                             // no default value
     {1366, Code::kInvalidArgument},                                // incorrect value
     {1390, Code::kResourceExhausted},                              // too many parameters
+    {1406, Code::kInvalidArgument},                                // too long for its column
     {1411, Code::kInvalidArgument},                                // incorrect value
     {1412, Code::kAborted},                                        // the table is newer than the snapshot
     {1461, Code::kResourceExhausted, "; raise it on the server"},  // prepared statements
