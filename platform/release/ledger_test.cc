@@ -187,9 +187,9 @@ class StoredFolders : public StoredReleases {
   const std::filesystem::path home_ = home_of(data_, "todo");
 };
 
-TEST_F(StoredFolders, what_root_edits_in_one_release_changes_no_other) {
-  if (::geteuid() != 0) GTEST_SKIP() << "only root can write to a read-only file";
-  edit(unpacked_folder(home_, 3) / "rates");
+TEST_F(StoredFolders, a_write_to_one_release_changes_no_other) {
+  // The file is read-only, which stops everyone but root.
+  EXPECT_EQ(static_cast<bool>(std::ofstream(unpacked_folder(home_, 3) / "rates") << "19"), ::geteuid() == 0);
   EXPECT_EQ(find_written_file(home_, 2), "");
   EXPECT_EQ(intact_objects(home_).size(), 1U);
 }

@@ -68,7 +68,7 @@ TEST_F(RunnerCalls, data_with_a_renamed_member_is_stuck_unchanged_and_an_update_
       co_await db->transaction([&](sql::Transaction& tx) { return runner.start(tx, "charge", id, charge); });
     co_await db->execute("update skerry_saga set data = ? where id = 'renamed'", renamed);
     co_await db->execute("update skerry_saga set data = ? where id = 'newer'", newer);
-    const auto both_rest = [&]() -> Task<> {
+    const auto both_rest = [&]() -> Task<> {  // tidy: allow(capture) outlives the race
       co_await until(*db, runner, "renamed", State::kStuck);
       co_await until(*db, runner, "newer", State::kCompleted);
     };

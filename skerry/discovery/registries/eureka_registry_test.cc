@@ -184,7 +184,7 @@ TEST_F(OnEureka, a_drain_or_its_end_during_a_registration_takes_effect) {
   std::map<std::string, std::string> entries;
   std::string overrides;
   std::function<Task<>()> meanwhile;
-  const auto answer = [&](http::Request request) -> Task<http::Response> {
+  const auto answer = [&](http::Request request) -> Task<http::Response> {  // tidy: allow(capture) outlives run()
     const std::string path(request.path());
     if (request.method == "GET") {
       if (!entries.contains(path)) co_return http::text("", 404);
