@@ -188,7 +188,9 @@ class Telemetry(Standalone):
 
     def test_an_unsupported_value_is_logged_in_the_chosen_format(self) -> None:
         for program in self.service_then_gateway(self.backend(), SKERRY_LOG_FORMAT="ecs", OTEL_TRACES_SAMPLER="xray"):
-            self.assertIn("OTEL_TRACES_SAMPLER", json.loads(program.wait_for(r".*xray.*\n")[0])["labels"]["reason"])
+            line = program.wait_for(r".*telemetry setting ignored.*\n")[0]
+            self.assertIn("OTEL_TRACES_SAMPLER", json.loads(line)["labels"]["reason"])
+            self.assertNotIn("xray", line)
 
     def test_a_runtime_report_is_logged_in_the_chosen_format(self) -> None:
         for program in self.service_then_gateway(self.backend(), SKERRY_LOG_FORMAT="ecs"):
