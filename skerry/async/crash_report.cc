@@ -14,6 +14,7 @@
 #include <csignal>
 #include <cstring>
 #include <ctime>
+#include <span>
 
 #include "skerry/async/diagnostics/code_place.h"
 #include "skerry/async/diagnostics/signal_writer.h"
@@ -53,14 +54,9 @@ void renew_alarm() {
 void write_stack(SignalWriter& out, const void* context) {
   std::array<const void*, kMaxStackFrames> stack;
   const std::size_t size = capture_interrupted_stack(context, stack);
-  for (std::size_t i = 0; i < size; ++i) {
-    renew_alarm();
-    out.write("    ");
-    // All but the first are return addresses.
-    write_code_place(out, i == 0 ? stack[i] : static_cast<const char*>(stack[i]) - 1);
-    out.write("\n");
-    out.flush();
-  }
+  // All but the first are return addresses.
+  for (std::size_t i = 1; i < size; ++i) stack[i] = call_code(stack[i]);
+  write_code_places(out, "    ", std::span(stack).first(size));
 }
 
 void write_report(int signal, const siginfo_t* info, const void* context) {
@@ -76,6 +72,7 @@ void write_report(int signal, const siginfo_t* info, const void* context) {
   out.write(", in thread ");
   out.write(thread.data());
   out.write("\n");
+  out.flush();
   write_stack(out, context);
   write_live_tasks(out, renew_alarm);
   out.write("*** end of report\n");

@@ -41,11 +41,43 @@ class CrashPlaces {
  public:
   CrashPlaces() { find_code_modules(); }
 
-  const SourcePlace& at(const CodeModule& module, std::uintptr_t address) {
-    if (const auto found = known_.find(address); found != known_.end()) return found->second;
-    const std::uint64_t offset = address - module.bias;
-    auto places = find_module_places(module, {&offset, 1}, &pool_);
-    return known_.emplace(address, std::move(places.front().back())).first->second;
+  // A lookup reads the whole symbol table of a module, however few addresses it is for.
+  void look_up(std::span<const void* const> codes) {
+    std::pmr::map<const CodeModule*, std::pmr::vector<std::uint64_t>> unknown(&pool_);
+    for (const void* code : codes) {
+      const auto address = reinterpret_cast<std::uintptr_t>(code);
+      const CodeModule* module = code_module_at(address);
+      if (module != nullptr && !known_.contains(address)) unknown[module].push_back(address - module->bias);
+    }
+    for (auto& [module, offsets] : unknown) {
+      std::ranges::sort(offsets);
+      offsets.erase(std::ranges::unique(offsets).begin(), offsets.end());
+      auto places = find_module_places(*module, offsets, &pool_);
+      for (std::size_t i = 0; i < offsets.size(); ++i)
+        known_.emplace(offsets[i] + module->bias, std::move(places[i].back()));
+    }
+  }
+
+  // After look_up().
+  void write(SignalWriter& out, const void* code) const {
+    const auto address = reinterpret_cast<std::uintptr_t>(code);
+    const CodeModule* module = code_module_at(address);
+    if (module == nullptr) return out.write_address(code);
+    const SourcePlace& found = known_.at(address);
+    out.write(found.function);
+    if (found.function.empty()) {
+      out.write_address(code);
+      out.write(" (");
+      out.write(module->path);
+      out.write("+0x");
+      out.write_number(address - module->bias, 16);
+      out.write(")");
+    }
+    if (found.file.empty()) return;
+    out.write(" at ");
+    out.write(found.file);
+    out.write(":");
+    out.write_number(static_cast<std::uint64_t>(found.line));
   }
 
  private:
@@ -148,28 +180,17 @@ std::size_t capture_interrupted_stack(const void* context, std::span<const void*
   return capture.size;
 }
 
-void write_code_place(SignalWriter& out, const void* code) noexcept {
+void write_code_places(SignalWriter& out, std::string_view prefix, std::span<const void* const> codes) noexcept {
   // Never destroyed, because registering a destructor may allocate.
   alignas(CrashPlaces) static std::array<std::byte, sizeof(CrashPlaces)> storage;
   static CrashPlaces& places = *new (storage.data()) CrashPlaces;
-  const auto address = reinterpret_cast<std::uintptr_t>(code);
-  const CodeModule* module = code_module_at(address);
-  if (module == nullptr) return out.write_address(code);
-  const SourcePlace& found = places.at(*module, address);
-  out.write(found.function);
-  if (found.function.empty()) {
-    out.write_address(code);
-    out.write(" (");
-    out.write(module->path);
-    out.write("+0x");
-    out.write_number(address - module->bias, 16);
-    out.write(")");
+  places.look_up(codes);
+  for (const void* code : codes) {
+    out.write(prefix);
+    places.write(out, code);
+    out.write("\n");
   }
-  if (found.file.empty()) return;
-  out.write(" at ");
-  out.write(found.file);
-  out.write(":");
-  out.write_number(static_cast<std::uint64_t>(found.line));
+  out.flush();
 }
 
 }  // namespace skerry::internal

@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "skerry/async/task_info.h"
@@ -31,8 +32,9 @@ inline constexpr std::size_t kMaxStackFrames = 64;
 /// followed by the return addresses, and returns their count.
 std::size_t capture_interrupted_stack(const void* context, std::span<const void*> into) noexcept;
 
-/// Writes the same text as CodePlace::text, from the handler of a crash: only one thread may ever call it, and it
-/// leaves the heap alone. An address without a name also gets its file and its offset there, for addr2line.
-void write_code_place(SignalWriter& out, const void* code) noexcept;
+/// Writes a line for each address: `prefix` and the same text as CodePlace::text. It is for the handler of a crash:
+/// only one thread may ever call it, and it leaves the heap alone. An address without a name also gets its file and its
+/// offset there, for addr2line.
+void write_code_places(SignalWriter& out, std::string_view prefix, std::span<const void* const> codes) noexcept;
 
 }  // namespace skerry::internal

@@ -95,17 +95,18 @@ T peek_at(RawAddress address) {
 }
 
 void write_awaiters(SignalWriter& out, PromiseBase* frame) {
-  for (std::size_t i = 0; frame != nullptr && i < kMaxAwaiters; ++i) {
+  std::array<const void*, kMaxAwaiters> codes{};
+  std::size_t count = 0;
+  while (frame != nullptr && count < codes.size()) {
     const Copy<PromiseBase> promise(frame);
     // Use only the address: the frame may have been freed.
     const Copy<const void*> code(static_cast<const void* const*>(frame->handle().address()));
-    if (!promise || !code || *code.operator->() == nullptr) return;
-    out.write("    ");
-    write_code_place(out, *code.operator->());
-    out.write("\n");
+    if (!promise || !code || *code.operator->() == nullptr) break;
+    codes[count++] = *code.operator->();
     // A running task may have destroyed its continuation, so that is read as raw memory.
     frame = pointer_at<PromiseBase>(peek_at(reinterpret_cast<RawAddress>(promise->continuation) + kTaskLayout.parent));
   }
+  write_code_places(out, "    ", std::span(codes).first(count));
 }
 
 // Returns the promise of the live frame that `awaiter` owns and that points back at it, or 0.
@@ -202,20 +203,17 @@ void write_task(SignalWriter& out, const Copy<Fiber>& fiber, bool running, Promi
   }
   out.write("\n");
   write_awaiters(out, innermost);
-  if (const char* const spawned_at = fiber.member_at<const char*>(TaskLayout::kSpawnedAt)) {
-    out.write("  spawned by ");
-    write_code_place(out, spawned_at - 1);
-    out.write("\n");
-  }
-  out.flush();
+  if (const void* const spawned_at = call_code(fiber.member_at<const void*>(TaskLayout::kSpawnedAt)))
+    write_code_places(out, "  spawned by ", {&spawned_at, 1});
 }
 
 // Also writes the tasks whose scopes it runs in.
-void write_running_task(SignalWriter& out) {
+void write_running_task(SignalWriter& out, void (*before_each)()) {
   auto address = reinterpret_cast<RawAddress>(Fiber::current());
   for (int i = 0; i <= kMaxShownScopes; ++i) {
     const Copy<Fiber> fiber(pointer_at<Fiber>(address));
     if (!fiber) return;
+    before_each();
     out.write(i == 0 ? "*** in " : "*** in a scope of ");
     write_task(out, fiber, i == 0, innermost_promise(address));
     write_request_of(out, address);
@@ -233,7 +231,7 @@ void set_shown_runtime(Runtime* runtime) { shown_runtime = runtime; }
 void forget_shown_runtime(Runtime* runtime) { shown_runtime.compare_exchange_strong(runtime, nullptr); }
 
 void write_live_tasks(SignalWriter& out, void (*before_each)()) noexcept {
-  write_running_task(out);
+  write_running_task(out, before_each);
   const Runtime* runtime = shown_runtime.load();
   if (runtime == nullptr) return;
   out.write("*** live tasks\n");
