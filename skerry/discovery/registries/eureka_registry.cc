@@ -39,12 +39,14 @@ Task<std::int64_t> EurekaRegistry::enter(Instance instance, bool is_persistent) 
   instance.status = {.persistent = is_persistent, .drained = drain.has_value()};
   const std::int64_t changed_ms = co_await client_.write(std::move(instance));
   // Whoever has changed the setting meanwhile may have looked at the entry before it was written.
-  for (;;) {
+  constexpr int kMaxLooks = 5;
+  for (int look = 0; look < kMaxLooks; ++look) {
     const bool was_drained = drain.has_value();
     drain = co_await client_.read(path);
     if (drain.has_value() == was_drained) co_return changed_ms;
     co_await override_status(name, !was_drained);
   }
+  co_return Error::aborted("the drain setting of the instance keeps changing in Eureka");
 }
 
 Task<bool> EurekaRegistry::renew(Live<Instance>::Snapshot instance, Registration& registration) {
