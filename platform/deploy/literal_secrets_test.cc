@@ -28,7 +28,8 @@ TEST(LiteralSecrets, are_found_inside_urls_and_lists_of_options) {
 }
 
 TEST(LiteralSecrets, are_known_by_the_short_names_of_variables_and_by_their_form) {
-  for (const char* name : {"DB_PASS", "MYSQL_PWD", "STRIPE_KEY", "HASH_SALT", "SENTRY_DSN", "CHAT_WEBHOOK_URL"})
+  for (const char* name : {"DB_PASS", "MYSQL_PWD", "STRIPE_KEY", "HASH_SALT", "SENTRY_DSN", "CHAT_WEBHOOK_URL",
+                           "MAX_API_KEY", "min_io_secret", "PARTITION_KEY"})
     EXPECT_TRUE(is_literal_secret(name, "abc")) << name;
   for (const char* name : {"BYPASS", "partition_key", "KEY_PREFIX"})
     EXPECT_FALSE(is_literal_secret(name, "abc")) << name;
