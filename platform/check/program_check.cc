@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <string_view>
 
 #include "platform/project/supervision.h"
 #include "platform/settings/expanded_values.h"
@@ -11,18 +10,13 @@
 #include "platform/supervisor/program_marks.h"
 #include "platform/supervisor/side_run.h"
 #include "skerry/async/runtime.h"
-#include "skerry/base/internal/url.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/net/internal/service_tls_client.h"
+#include "skerry/sql/internal/sqlite_path.h"
+#include "skerry/sql/options.h"
 
 namespace skerry::platform {
 namespace {
-
-bool has_unknown_database_scheme(std::string_view url) {
-  const std::string_view scheme = Url(url).scheme;
-  if (scheme.empty() || scheme.contains('/') || url.starts_with("sqlite:") || url.starts_with("file:")) return false;
-  return scheme != "postgres" && scheme != "postgresql" && scheme != "mysql" && scheme != "mariadb";
-}
 
 Task<> check_program(const DevSettings* settings, const ServiceEntry* service, std::vector<std::string>* warnings) {
   const ProjectFile& project = settings->project;
@@ -50,8 +44,10 @@ Task<> check_program(const DevSettings* settings, const ServiceEntry* service, s
   const Environment& given = plan.instance.program.environment;
   const std::string database =
       variable_in(given.contains("SKERRY_DATABASE") ? given : settings->inherited, "SKERRY_DATABASE");
-  if (own.database && has_unknown_database_scheme(database))
-    co_await Error::failed_precondition("SKERRY_DATABASE: expected postgres://..., mysql://..., sqlite:PATH or a path");
+  if (own.database && sql::engine_of(database) == sql::Engine::kSqlite) {
+    const Result<std::string> path = sql::internal::sqlite_path(database);
+    if (!path) co_await Error::failed_precondition("SKERRY_DATABASE: {}", path.error().message());
+  }
   if (own.slot && service->slots == 0)
     co_await Error::failed_precondition("its program asks for a slot; add the key `slots`");
 }

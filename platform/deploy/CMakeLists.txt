@@ -4,5 +4,5 @@ skerry_library(platform_deploy
        env_secrets.cc helm_chart.cc job_wait.cc manifests.cc literal_secrets.cc
   DEPS skerry::platform_gateway skerry::platform_hosting skerry::platform_project skerry::platform_settings
        skerry::platform_check skerry::platform_sidecar skerry::platform_supervisor
-  PRIVATE_DEPS skerry_re2
+  PRIVATE_DEPS skerry_re2 skerry::sql
   TESTS job_wait_test.cc manifest_text_test.cc literal_secrets_test.cc)

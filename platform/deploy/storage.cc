@@ -8,6 +8,7 @@
 #include <string>
 
 #include "platform/deploy/secret_references.h"
+#include "skerry/sql/options.h"
 
 namespace skerry::platform::deploy {
 namespace {
@@ -18,10 +19,7 @@ std::string database_of(const Plan& plan, const ServiceEntry& service) {
   return plan.variable_of(service, "SKERRY_DATABASE", "database").value_or("");
 }
 
-bool is_database_server_url(std::string_view text) {
-  return text.starts_with("postgres://") || text.starts_with("postgresql://") || text.starts_with("mysql://") ||
-         text.starts_with("mariadb://");
-}
+bool is_database_server_url(std::string_view text) { return sql::engine_of(text) != sql::Engine::kSqlite; }
 
 // The reference that decides the engine, if there is one.
 std::optional<SecretReference> leading_reference(std::string_view database) {

@@ -247,7 +247,7 @@ class Slots(Project):
         for entry, message in (({}, "add the key `slots`"), ({"slots": 2, "instances": 2}, "conflicts with `slots`"),
                                ({"slots": 2, "restart_order": "start_first"}, "cannot share a slot"),
                                ({"slots": 2, "env": {"SKERRY_DATABASE": "postgress://db", "SHARD_JOB": "1"}},
-                                "expected postgres://"),
+                                "unsupported database URL"),
                                ({"slots": 2, "env": {"SHARD_JOB": "maybe"}}, "it would not start")):
             self.save_shard(**entry)
             checked = self.check("--programs")

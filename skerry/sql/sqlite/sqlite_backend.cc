@@ -8,6 +8,7 @@
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 #include "skerry/sql/backend/tokens.h"
+#include "skerry/sql/internal/sqlite_path.h"
 #include "skerry/sql/sqlite/error.h"
 #include "skerry/sql/sqlite/pool.h"
 #include "skerry/telemetry/log.h"
@@ -133,20 +134,6 @@ class SqliteBackend final : public Backend {
 
   Pool pool_;
 };
-
-Result<std::string> sqlite_path(std::string_view url) {
-  for (const std::string_view scheme : {"sqlite://", "sqlite:"}) {
-    if (url.starts_with(scheme)) return std::string(url.substr(scheme.size()));
-  }
-  // Treated as a path, a mistyped URL or libpq's keyword form would put its password into a message or a file name.
-  const bool names_server = url.starts_with("host=") || url.contains("dbname=") || url.contains("password=") ||
-                            url.starts_with("postgres:") || url.starts_with("postgresql:") || url.contains("@tcp(");
-  if (names_server || (url.find("://") < url.find('/') && !url.starts_with("file:"))) {
-    return fail(
-        Error::invalid_argument("unsupported database URL; use postgres://..., mysql://..., sqlite:PATH or a path"));
-  }
-  return std::string(url);
-}
 
 }  // namespace
 
