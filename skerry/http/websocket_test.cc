@@ -10,6 +10,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/routes.h"
+#include "skerry/http/testing/simulated.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/http/testing/websocket.h"
 #include "skerry/sim/simulation.h"
@@ -43,13 +44,6 @@ class WebSocketMessages : public ::testing::TestWithParam<WebSocketCompression> 
 INSTANTIATE_TEST_SUITE_P(Compression, WebSocketMessages,
                          ::testing::Values(WebSocketCompression::kOff, WebSocketCompression::kEachMessage,
                                            WebSocketCompression::kAcrossMessages));
-
-/// Like run_served, in simulated time: a pause of the process cannot make a short timeout expire.
-void simulate_keepalive(Handler handler, ServedBody body) {
-  sim::Simulation simulation({.network = {.max_delay = 0ms}});
-  const Result<> outcome = simulation.run([&] { return serve_during(std::move(handler), {}, std::move(body)); });
-  EXPECT_TRUE(outcome) << outcome.error().to_string();
-}
 
 TEST_P(WebSocketMessages, round_trip_unchanged) {
   const WebSocketLimits limits{.compression = GetParam()};
@@ -229,7 +223,7 @@ TEST(WebSocket, non_reading_handler_ends_on_client_disconnect) {
         co_await Event().wait();
       },
       {.limits = {.keepalive_interval = 5ms}, .handler_grace = 5ms});
-  simulate_keepalive(handler, [&](Served served) -> Task<> {
+  simulate_served(handler, [&](Served served) -> Task<> {
     {
       // Send several messages, so that EOF is queued behind unread data.
       const std::unique_ptr<RawConnection> raw = co_await open_websocket(served.address);
@@ -271,7 +265,7 @@ TEST(WebSocket, stalled_receiver_applies_backpressure) {
 }
 
 TEST(WebSocket, detects_dead_peer) {
-  simulate_keepalive(websocket(echo, {.limits = {.keepalive_interval = 20ms}}), [](Served served) -> Task<> {
+  simulate_served(websocket(echo, {.limits = {.keepalive_interval = 20ms}}), [](Served served) -> Task<> {
     WebSocket alive = co_await WebSocket::connect(ws(served));
     const std::unique_ptr<RawConnection> gone = co_await open_websocket(served.address);
     const std::string rest = co_await gone->receive_to_end();

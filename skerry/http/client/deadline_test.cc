@@ -3,8 +3,8 @@
 
 #include "skerry/async/scope.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/testing/simulated.h"
 #include "skerry/http/testing/socket.h"
-#include "skerry/sim/simulation.h"
 
 namespace skerry::http {
 namespace {
@@ -18,13 +18,6 @@ void expect_error(const Result<Response>& response, Code code, std::initializer_
   const std::string text = response.error().to_string();
   EXPECT_EQ(response.error().code(), code) << text;
   for (const std::string& part : parts) EXPECT_NE(text.find(part), std::string::npos) << text;
-}
-
-/// Like run_served, in simulated time: a pause of the process cannot make a short timeout expire.
-void simulate_deadlines(Handler handler, ServedBody body) {
-  sim::Simulation simulation({.network = {.max_delay = 0ms}});
-  const Result<> outcome = simulation.run([&] { return serve_during(std::move(handler), {}, std::move(body)); });
-  EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
 TEST(ClientDeadline, distinguishes_handshake_timeout_from_connect_timeout) {
@@ -59,7 +52,7 @@ TEST(ClientDeadline, first_byte_timeout_starts_after_request_is_sent) {
     int left_ = 4;
     Headers trailers_;
   };
-  simulate_deadlines(handler, [](Served served) -> Task<> {
+  simulate_served(handler, [](Served served) -> Task<> {
     Client client({.first_byte_timeout = 150ms});
     const Result<Response> late = co_await client.get(served.url("/")).result();
     expect_error(late, Code::kDeadlineExceeded, {served.address.to_string(), "did not respond", "150 ms"});
@@ -77,7 +70,7 @@ TEST(ClientDeadline, total_timeout_covers_response_head_and_body) {
       co_await sleep(1h);
     });
   };
-  simulate_deadlines(handler, [](Served served) -> Task<> {
+  simulate_served(handler, [](Served served) -> Task<> {
     Client client({.total_timeout = 50ms});
     const Result<Response> late = co_await client.get(served.url("/late")).result();
     expect_error(late, Code::kDeadlineExceeded, {served.address.to_string(), "timed out", "50 ms"});

@@ -11,7 +11,7 @@
 #include "skerry/http/internal/content_coding.h"
 #include "skerry/http/middleware.h"
 #include "skerry/http/testing/attack.h"
-#include "skerry/sim/simulation.h"
+#include "skerry/http/testing/simulated.h"
 
 namespace skerry::http {
 namespace {
@@ -51,9 +51,7 @@ std::vector<Excess> excesses() {
 
 /// Like run_attacked, in simulated time: a pause of the process cannot make a short timeout expire.
 void simulate_excess(Handler handler, Attack body, const ServerOptions& options) {
-  sim::Simulation simulation({.network = {.max_delay = 0ms}});
-  const Result<> outcome = simulation.run([&] { return serve_attacked(std::move(handler), options, std::move(body)); });
-  EXPECT_TRUE(outcome) << outcome.error().to_string();
+  run_simulated([&] { return serve_attacked(std::move(handler), options, std::move(body)); });
 }
 
 TEST(AttackLimits, oversized_or_slow_requests_are_rejected_and_counted_by_limit) {

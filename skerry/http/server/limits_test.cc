@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "skerry/http/http_error.h"
+#include "skerry/http/testing/simulated.h"
 #include "skerry/http/testing/socket.h"
-#include "skerry/sim/simulation.h"
 
 namespace skerry::http {
 namespace {
@@ -13,6 +13,7 @@ using testing::RawConnection;
 using testing::RawHttp2;
 using testing::run_served;
 using testing::Served;
+using testing::simulate_served;
 using namespace std::chrono_literals;
 
 Task<Response> read_limited_body(Request request) {
@@ -30,14 +31,6 @@ Task<int> status_of_bytes(Served served, std::string bytes) {
   EXPECT_NE(response.body.find(R"({"error":{)"), std::string::npos) << response.body;
   (void)co_await connection->receive_to_end();
   co_return response.head.status;
-}
-
-/// Like run_served, in simulated time: a pause of the process cannot make a short timeout expire.
-void simulate_timeouts(Handler handler, testing::ServedBody body, const ServerOptions& options) {
-  sim::Simulation simulation({.network = {.max_delay = 0ms}});
-  const Result<> outcome =
-      simulation.run([&] { return testing::serve_during(std::move(handler), options, std::move(body)); });
-  EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
 TEST(ServerLimits, malformed_requests_get_400_and_the_connection_ends) {
@@ -126,12 +119,12 @@ TEST(ServerLimits, http2_bodies_that_are_too_large_get_413) {
 }
 
 TEST(ServerLimits, head_timeout_returns_408) {
-  simulate_timeouts(read_limited_body,
-                    [](Served served) -> Task<> {
-                      const int status = co_await status_of_bytes(served, "GET / HTTP/1.1\r\nHos");
-                      EXPECT_EQ(status, 408);
-                    },
-                    {.header_timeout = 20ms});
+  simulate_served(read_limited_body,
+                  [](Served served) -> Task<> {
+                    const int status = co_await status_of_bytes(served, "GET / HTTP/1.1\r\nHos");
+                    EXPECT_EQ(status, 408);
+                  },
+                  {.header_timeout = 20ms});
 }
 
 TEST(ServerLimits, trickled_bytes_do_not_extend_head_timeout) {
@@ -161,29 +154,29 @@ TEST(ServerLimits, body_timeout_returns_408) {
 }
 
 TEST(ServerLimits, connections_without_a_request_are_closed) {
-  simulate_timeouts(read_limited_body,
-                    [](Served served) -> Task<> {
-                      auto silent = co_await RawConnection::open(served.address);
-                      const std::string nothing = co_await silent->receive_to_end();
-                      EXPECT_EQ(nothing, "");
-                      auto idle = co_await RawConnection::open(served.address);
-                      co_await idle->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
-                      const auto response = co_await idle->response();
-                      EXPECT_TRUE(response.keep_alive);
-                      const std::string rest = co_await idle->receive_to_end();
-                      EXPECT_EQ(rest, "");
-                    },
-                    {.header_timeout = 20ms, .idle_timeout = 20ms});
+  simulate_served(read_limited_body,
+                  [](Served served) -> Task<> {
+                    auto silent = co_await RawConnection::open(served.address);
+                    const std::string nothing = co_await silent->receive_to_end();
+                    EXPECT_EQ(nothing, "");
+                    auto idle = co_await RawConnection::open(served.address);
+                    co_await idle->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
+                    const auto response = co_await idle->response();
+                    EXPECT_TRUE(response.keep_alive);
+                    const std::string rest = co_await idle->receive_to_end();
+                    EXPECT_EQ(rest, "");
+                  },
+                  {.header_timeout = 20ms, .idle_timeout = 20ms});
 }
 
 TEST(ServerLimits, idle_http2_connections_are_closed_with_goaway) {
-  simulate_timeouts(read_limited_body,
-                    [](Served served) -> Task<> {
-                      auto raw = co_await RawHttp2::open(served.address);
-                      co_await raw->until_closed();
-                      EXPECT_EQ(raw->events.goaways.size(), 1U);
-                    },
-                    {.idle_timeout = 20ms});
+  simulate_served(read_limited_body,
+                  [](Served served) -> Task<> {
+                    auto raw = co_await RawHttp2::open(served.address);
+                    co_await raw->until_closed();
+                    EXPECT_EQ(raw->events.goaways.size(), 1U);
+                  },
+                  {.idle_timeout = 20ms});
 }
 
 TEST(ServerLimits, closes_excess_connections_immediately) {

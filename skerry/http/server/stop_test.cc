@@ -5,8 +5,8 @@
 #include "skerry/async/scope.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/screened_handler.h"
+#include "skerry/http/testing/simulated.h"
 #include "skerry/http/testing/socket.h"
-#include "skerry/sim/simulation.h"
 
 namespace skerry::http {
 namespace {
@@ -18,6 +18,7 @@ using testing::RawHttp2;
 using testing::run_limited;
 using testing::run_served;
 using testing::Served;
+using testing::simulate_served;
 using namespace std::chrono_literals;
 
 struct HeldRequests {
@@ -40,14 +41,6 @@ struct HeldRequests {
     });
   }
 };
-
-/// Like run_served, in simulated time: a pause of the process cannot make a short timeout expire.
-void simulate_aging(Handler handler, testing::ServedBody body, const ServerOptions& options) {
-  sim::Simulation simulation({.network = {.max_delay = 0ms}});
-  const Result<> outcome =
-      simulation.run([&] { return testing::serve_during(std::move(handler), options, std::move(body)); });
-  EXPECT_TRUE(outcome) << outcome.error().to_string();
-}
 
 TEST(ServerStop, requests_in_flight_are_finished_over_http1) {
   HeldRequests held;
@@ -201,7 +194,7 @@ TEST(ServerStop, waits_for_requests_after_earlier_connections_closed) {
 TEST(ServerStop, connection_at_max_age_closes_gracefully_and_others_are_served) {
   HeldRequests held;
   const ServerOptions options{.max_connection_age = 20ms};
-  simulate_aging(
+  simulate_served(
       held.handler(),
       [&](Served served) -> Task<> {
         auto http1 = co_await RawConnection::open(served.address);
@@ -229,27 +222,27 @@ TEST(ServerStop, connection_at_max_age_closes_gracefully_and_others_are_served) 
 
 TEST(ServerStop, cancels_requests_after_max_age_grace_period) {
   HeldRequests held;
-  simulate_aging(held.handler(),
-                 [&](Served served) -> Task<> {
-                   auto raw = co_await RawHttp2::open(served.address);
-                   raw->get("/");
-                   co_await raw->until_closed();
-                   co_await eventually([&] { return held.cancelled == 1; });
-                 },
-                 {.max_connection_age = 10ms, .max_connection_age_grace = 10ms});
+  simulate_served(held.handler(),
+                  [&](Served served) -> Task<> {
+                    auto raw = co_await RawHttp2::open(served.address);
+                    raw->get("/");
+                    co_await raw->until_closed();
+                    co_await eventually([&] { return held.cancelled == 1; });
+                  },
+                  {.max_connection_age = 10ms, .max_connection_age_grace = 10ms});
 }
 
 TEST(ServerStop, disconnects_client_that_ignores_ping) {
   HeldRequests held;
-  simulate_aging(held.handler(),
-                 [&](Served served) -> Task<> {
-                   auto raw = co_await RawHttp2::open(served.address);
-                   raw->get("/");
-                   co_await raw->flush();
-                   // It reads nothing from here on.
-                   co_await eventually([&] { return held.cancelled == 1; });
-                 },
-                 {.keepalive_interval = 10ms, .keepalive_timeout = 20ms});
+  simulate_served(held.handler(),
+                  [&](Served served) -> Task<> {
+                    auto raw = co_await RawHttp2::open(served.address);
+                    raw->get("/");
+                    co_await raw->flush();
+                    // It reads nothing from here on.
+                    co_await eventually([&] { return held.cancelled == 1; });
+                  },
+                  {.keepalive_interval = 10ms, .keepalive_timeout = 20ms});
 }
 
 TEST(ServerStop, every_worker_serves_and_stops) {

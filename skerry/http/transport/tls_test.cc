@@ -8,7 +8,7 @@
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/testing/attack.h"
-#include "skerry/sim/simulation.h"
+#include "skerry/http/testing/simulated.h"
 #include "skerry/testing/certificate_authority.h"
 
 namespace skerry::http {
@@ -47,13 +47,6 @@ class HttpsTest : public ::testing::Test {
 
   const CertificateAuthority authority_;
 };
-
-/// Like run_served, in simulated time: a pause of the process cannot make a short timeout expire.
-void simulate_handshakes(Handler handler, ServedBody body, const ServerOptions& options) {
-  sim::Simulation simulation({.network = {.max_delay = 0ms}});
-  const Result<> outcome = simulation.run([&] { return serve_during(std::move(handler), options, std::move(body)); });
-  EXPECT_TRUE(outcome) << outcome.error().to_string();
-}
 
 TEST_F(HttpsTest, https_uses_http2_when_supported) {
   run_served(
@@ -171,7 +164,7 @@ TEST_F(HttpsTest, stalled_handshakes_are_counted_and_closed) {
   ServerOptions options = server_options();
   options.max_connections = 2;
   options.header_timeout = 200ms;
-  simulate_handshakes(
+  simulate_served(
       describe_tls,
       [&](Served served) -> Task<> {
         // The first bytes of a handshake, and no more.
