@@ -5,6 +5,7 @@
 
 #include "platform/gateway/gateway.h"
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/async/sync.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -80,6 +81,8 @@ TEST(GatewayAttack, prevents_http2_to_http1_request_smuggling) {
     std::vector<std::string> seen;
     co_await fixture->serve("order", [&](http::Request request) -> Task<http::Response> {
       seen.push_back(request.target);
+      EXPECT_EQ(request.target, "/honest") << request.method << " for " << request.authority << ", forwarded for "
+                                           << request.headers.get("x-forwarded-for").value_or("nobody");
       co_await request.body.read_all(1000);
       co_return http::text("ok");
     });
@@ -98,6 +101,38 @@ TEST(GatewayAttack, prevents_http2_to_http1_request_smuggling) {
     EXPECT_EQ(honest.status, 200);
     EXPECT_EQ(seen, std::vector<std::string>{"/honest"});
   });
+}
+
+// The head is valid on its own, so it is forwarded before the gateway learns that the body is longer.
+TEST(GatewayAttack, late_http2_data_beyond_the_content_length_reaches_no_service) {
+  const std::string hidden = "GET /hidden HTTP/1.1\r\nHost: h\r\n\r\n";
+  for (const std::string body : {"", "hello"}) {
+    with_gateway([&](Fixture* fixture) -> Task<> {
+      std::vector<std::string> seen;
+      Event arrived;
+      co_await fixture->serve("order", [&](http::Request request) -> Task<http::Response> {
+        seen.push_back(request.target);
+        arrived.set();
+        co_await request.body.read_all(1000);
+        co_return http::text("ok");
+      });
+      co_await fixture->start(
+          {.routes = {{.path_prefix = "/", .service = "order", .protocol = http::Protocol::kHttp1}}});
+      const std::string block = "\x83\x86\x84" + literal_field(":authority", "h") +
+                                literal_field("content-length", std::to_string(body.size()));
+      auto raw = co_await RawConnection::open(fixture->address);
+      co_await raw->send(std::string(kClientPreface) + frame(FrameType::kSettings, 0, 0) +
+                         frame(FrameType::kHeaders, kEndHeadersFlag, 1, block) + frame(FrameType::kData, 0, 1, body));
+      co_await arrived.wait();
+      co_await raw->send(frame(FrameType::kData, kEndStreamFlag, 1, hidden) +
+                         frame(FrameType::kPing, 0, 0, "12345678"));
+      char type = 0;
+      while (type != static_cast<char>(FrameType::kPing)) type = co_await raw->receive_frame();
+      const Answer honest = co_await fixture->ask("GET", "/honest");
+      EXPECT_EQ(honest.status, 200);
+      EXPECT_EQ(seen, (std::vector<std::string>{"/", "/honest"}));
+    });
+  }
 }
 
 // All requests share one upstream connection.
