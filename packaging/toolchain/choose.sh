@@ -24,7 +24,7 @@ packages_of() {
     renames='s/1\.81//; s/^postgresql-15/postgresql/; s/^openjdk-17/default/; /^libspdlog/d'
   fi
   # Ubuntu has Chromium only as a snap, and no clang 22.
-  [[ $(distribution) != ubuntu* ]] || renames+='; /^chromium/d; /clang.*-22/d'
+  [[ $(distribution) != ubuntu* ]] || renames+='; /^chromium/d; /-22\(-dev\)\?$/d'
   for group in "$@"; do
     sed -n "/^\[$group\]/,/^\[/{/^[a-z]/p}" cmake/packages.txt | sed "$renames"
   done
