@@ -39,6 +39,10 @@ skerry_library(events
   ON_POSTGRES InboxTest.*:OrderingGuardTest.*:Outbox*:Subscriber*:BusTest.handles_every*
   TEST_DEPS skerry::disk skerry_sql_testing skerry::kafka_testing skerry_events_guide_proto protobuf::libprotobuf)
 
+if(SKERRY_BUILD_TESTS AND SKERRY_SANITIZE MATCHES address)
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/testing/mock_leak.cmake)
+endif()
+
 skerry_fuzzer(cloud_event
   SRC cloud_event_fuzzer.cc
   DEPS skerry::events
