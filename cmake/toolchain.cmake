@@ -49,6 +49,10 @@ if(SKERRY_SANITIZE)
   add_link_options(-fsanitize=${SKERRY_SANITIZE})
   add_compile_definitions(SKERRY_SANITIZED=1)
 endif()
+# With this macro, protobuf's headers lay out a map field differently than the system's library does.
+if(SKERRY_SANITIZE STREQUAL "thread")
+  add_compile_options(-U__SANITIZE_THREAD__)
+endif()
 
 find_program(SKERRY_CCACHE ccache)
 if(SKERRY_CCACHE)

@@ -30,13 +30,7 @@ struct SamplerSlot {
 };
 constinit std::array<SamplerSlot, kMaxCpuSamplers> sampler_slots;
 
-#if defined(__SANITIZE_THREAD__)
-constexpr bool kSignalsComeLate = true;
-#elif defined(__has_feature)
 constexpr bool kSignalsComeLate = __has_feature(thread_sanitizer);
-#else
-constexpr bool kSignalsComeLate = false;
-#endif
 
 // Without optimisation, a deep stack can take longer than a period, and the thread would do nothing but sample itself.
 // So it rests for this many times as long as a sample took, and its next sample stands for the periods in between.
