@@ -21,7 +21,7 @@ bool is_name_of_secret(const std::string& name) {
       R"((?i)(password|passwd|passphrase|secret|token|credentials|authorization|password_hash|[_.-]keys?|)"
       R"((?-i:[a-z]Key)|)"
       R"((api|access|secret|private|signing|hmac|routing)key|(^|[_.-])(pass|pwd?|salt|pepper|dsn|webhook(_url)?))$)");
-  static const RE2 ordinary("partition_key|(max|min)_keys");
+  static const RE2 ordinary("partition_key|(max|min)_.*(keys|per_key)");
   return RE2::PartialMatch(name, ending) && !RE2::FullMatch(name, ordinary);
 }
 

@@ -31,7 +31,7 @@ TEST(LiteralSecrets, are_known_by_the_short_names_of_variables_and_by_their_form
   for (const char* name : {"DB_PASS", "MYSQL_PWD", "STRIPE_KEY", "HASH_SALT", "SENTRY_DSN", "CHAT_WEBHOOK_URL",
                            "MAX_API_KEY", "min_io_secret", "PARTITION_KEY"})
     EXPECT_TRUE(is_literal_secret(name, "abc")) << name;
-  for (const char* name : {"BYPASS", "partition_key", "KEY_PREFIX"})
+  for (const char* name : {"BYPASS", "partition_key", "KEY_PREFIX", "max_calls_per_key"})
     EXPECT_FALSE(is_literal_secret(name, "abc")) << name;
   for (const std::string start : {"AKIA", "ghp_", "xoxb-", "sk_live_", "eyJa.eyJb.", "-----BEGIN EC PRIVATE KEY-----"})
     EXPECT_TRUE(is_literal_secret("BANK", start + std::string(20, 'A'))) << start;
