@@ -57,7 +57,7 @@ RULES = [
     shared_helper("varint", r">>= 7\b", "put_varint", "varint"),
     # These divide a request's target, a path, an e-mail address, a template, or the name of a route.
     shared_helper("url", r"""find\("://"|find\('@'\)|find_(first|last)_of\("[@/?:#]*@[@/?:#]*"|find\("password=""",
-                  "Url", "url", "skerry/http/http1_parser.cc", "skerry/sql/sqlite/sqlite_backend.cc",
+                  "Url", "url", "skerry/http/http1_parser.cc", "skerry/sql/options.cc",
                   "skerry/grpc/validation/formats.cc", "platform/scaffold/templates.cc",
                   "platform/gateway/protection/mechanism.cc", "platform/operations/gateway/gateway_routes.cc"),
     shared_helper("read", r"\bstd::i?fstream\b", "read_file or read_status_file", "read_file",
