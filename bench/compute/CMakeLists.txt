@@ -3,6 +3,8 @@ add_executable(bench_compute_server server.cc)
 target_link_libraries(bench_compute_server PRIVATE bench_work_proto skerry::service)
 
 find_package(gRPC CONFIG REQUIRED)
+# Debian's Abseil includes <ciso646>, which warns since C++20.
+target_compile_options(gRPC::grpc++ INTERFACE -Wno-cpp)
 find_program(GRPC_CPP_PLUGIN grpc_cpp_plugin REQUIRED)
 set(peer_out ${CMAKE_CURRENT_BINARY_DIR}/peer)
 file(MAKE_DIRECTORY ${peer_out})

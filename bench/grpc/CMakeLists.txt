@@ -1,5 +1,7 @@
 # The peer: grpc++ from the distribution, with code that its own generator makes from the same file.
 find_package(gRPC CONFIG REQUIRED)
+# Debian's Abseil includes <ciso646>, which warns since C++20.
+target_compile_options(gRPC::grpc++ INTERFACE -Wno-cpp)
 find_program(GRPC_CPP_PLUGIN grpc_cpp_plugin REQUIRED)
 
 set(peer_out ${CMAKE_CURRENT_BINARY_DIR}/peer)

@@ -32,6 +32,8 @@ if(NOT TARGET gRPC::grpc++ OR NOT GRPC_CPP_PLUGIN)
   message(STATUS "grpc++ is missing: no conformance tests against it")
   return()
 endif()
+# Debian's Abseil includes <ciso646>, which warns since C++20.
+target_compile_options(gRPC::grpc++ INTERFACE -Wno-cpp)
 # RE2 would add -pthread, which glibc does not need and the precompiled headers do not have.
 if(TARGET re2::re2)
   set_property(TARGET re2::re2 PROPERTY INTERFACE_COMPILE_OPTIONS)
