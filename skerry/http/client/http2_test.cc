@@ -3,8 +3,8 @@
 
 #include "skerry/async/scope.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/testing/simulated.h"
 #include "skerry/http/testing/socket.h"
-#include "skerry/sim/simulation.h"
 #include "skerry/testing/eventually.h"
 
 namespace skerry::http {
@@ -41,9 +41,7 @@ void answer(RawHttp2& server, std::int32_t id, int status = 200) {
 
 /// Like run_limited, in simulated time: a pause of the process cannot make a short timeout expire.
 void simulate_http2_peer(const std::function<Task<>()>& body) {
-  sim::Simulation simulation({.network = {.max_delay = 0ms}});
-  const Result<> outcome = simulation.run([&] { return with_timeout(testing::kTestLimit, body()); });
-  EXPECT_TRUE(outcome) << outcome.error().to_string();
+  testing::run_simulated([&] { return with_timeout(testing::kTestLimit, body()); });
 }
 
 TEST(ClientHttp2, retries_refused_stream) {
